@@ -65,7 +65,7 @@ def passes(name, *argv):
 def test_a_short_life_has_no_fault(story, event, tmp_path, request):
     (tmp_path / "story").write_text(story)
     done = passes(request.node.callspec.id, "--replay", str(tmp_path / "story"), "--known", os.devnull)
-    assert event in done.stderr, done.stderr[-4000:]
+    assert event in done.stderr and "skipped: 0," in done.stdout, done.stderr[-4000:]
 
 
 @LONG

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from hawserlab import lab_disk, wait_for
+from hawserlab import lab_postgres, wait_for
 from hawserlife import life_admin, life_faults, life_file, life_run
 from hawserlife.life_story import Shape, Step
 
@@ -55,7 +55,7 @@ def test_rule_1_two_holders(play, thing, take, give_back):
 
 @pytest.mark.parametrize("workload, argv", [
     ("app", ["truncate", "-s", "0", APP_DISK + "/rows"]),
-    ("db", [lab_disk.postgres_program("psql"), "-U", "postgres", "-c", "DELETE FROM sold"])])
+    ("db", lab_postgres.psql("DELETE FROM sold"))])
 def test_rule_1_lost_writes(play, workload, argv):
     found = play(lambda admin: admin.member("@" + workload).run(*argv, check=True))
     assert len(found) == 1 and found[0].startswith("rule 1, lost writes: %s has lost" % workload)

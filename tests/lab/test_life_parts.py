@@ -223,13 +223,33 @@ def test_half_of_the_votes_need_a_tie_breaker():
 def test_a_restart_after_a_blip_and_a_recovery_that_needs_a_person_are_findings():
     admin = mock.Mock(faults=[], overlapped=False, limits=life_run.Limits(down=-1), served=lambda _: ["db"])
     admin.site = mock.Mock(workloads=["db", "app"], watchdog_wait=0, conf=life_file.first_version(Shape(), (1, 2)))
-    admin.forgotten.return_value = []
+    admin.hindered = set()
     admin.judge.changed_since.return_value = {"server db", "address 10.77.0.200"}
     life_world.expect_no_restart(admin, 0, "a blip")
     life_proof.expect_recovery(admin, "a blip")
     assert [call.args for call in admin.judge.report.call_args_list] == [
         (2, "needless restart", "the cluster stopped server db after a blip"),
         (3, "needs a person", "app did not return unaided after this: a blip")]
+
+
+@pytest.mark.parametrize("is_sound, is_last", itertools.product([False, True], repeat=2))
+def test_a_single_fault_in_a_sound_cluster_must_pass_unaided(is_sound, is_last):
+    life = mock.Mock(admin=mock.Mock(counts=collections.Counter(), is_sound=lambda: is_sound))
+    with mock.patch.object(life_proof, "expect_recovery") as expected:
+        life_run.Life.run_step(life, Step(("crash", "n1")), is_last)
+    assert expected.called == (is_sound and is_last)
+
+
+def test_a_problem_of_another_service_explains_no_outage():
+    texts = ["service:web is disabled", "replica:db@1 is failed", "n2 is away"]
+    assert [life_advice.may_explain(text, "db", ["db", "web"]) for text in texts] == [False, True, True]
+
+
+def test_one_thing_on_two_nodes_hides_no_other():
+    judge = Judge(mock.Mock(), print)
+    for thing in ("disk spare", "disk db", "disk spare"):
+        judge.report(1, "two holders", thing)
+    assert [finding.text for finding in judge.findings] == ["disk spare", "disk db"]
 
 
 def test_forgotten_work_is_remembered_by_its_node_and_its_name():

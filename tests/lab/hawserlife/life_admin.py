@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The administrator: a terminal on each node, and a memory of what is to be undone. Steps are functions of an Admin."""
+import collections
 import inspect
 import json
 import re
@@ -17,6 +18,7 @@ from .life_judge import Judge
 from .life_site import Site
 
 STEPS: dict[str, Callable[..., None]] = {}
+FAULTS: set[Callable[..., None]] = set()
 # A parameter of a step with one of these names must match.
 PARAMETERS = {"role": r"n[1-6]|@(db|app|lvs|web|proxy|idle)", "workload": "db|app|lvs|web|proxy",
               "seconds": r"\d{1,3}", "disk": "db|app|spare", "kept": "disk|address", "spelling": "native|ocf",
@@ -43,7 +45,6 @@ class Leftover(NamedTuple):
     names: str  # a regular expression: a tool that prints this beside the node's name is a reminder
     undo: Callable[[], object]
     boot: int | None = None  # it ends with this boot of the node
-    hinders: str = ""  # a workload that may be unable to start because of it
 
     def __str__(self) -> str:
         return "%s on %s" % (self.what, self.node.name)
@@ -60,6 +61,12 @@ def step(function: Callable[..., None]) -> Callable[..., None]:
     """Registers a step under its name, with "-" for "_". Its arguments are the words of a story."""
     STEPS[function.__name__.replace("_", "-")] = function
     return function
+
+
+def fault(function: Callable[..., None]) -> Callable[..., None]:
+    """Registers a step that a sound cluster must get over without a person, if no other step follows it."""
+    FAULTS.add(function)
+    return step(function)
 
 
 def check_step(words: tuple[str, ...]) -> None:
@@ -104,7 +111,8 @@ def within(seconds: float, condition: Callable[[], object], every: float = 0.3) 
 class Admin:
     def __init__(self, site: Site, judge: Judge, pool: ThreadPoolExecutor) -> None:
         self.site, self.judge, self.pool, self.log = site, judge, pool, judge.log
-        self.logins = self.steps_begun = 0
+        self.logins = 0
+        self.counts: "collections.Counter[str]" = collections.Counter()  # steps, skipped, losses
         self.leftovers: list[Leftover] = []
         self.right_conf = site.conf  # the last version that was no mistake
         self.before_edit: str | None = None  # the version to which a rollback goes
@@ -113,6 +121,7 @@ class Admin:
     def begin_round(self, limits: Limits) -> None:
         self.limits = limits
         self.overlapped = False  # two steps have run at the same time
+        self.hindered: set[str] = set()  # workloads that work by hand may block, and the tools are not read yet
         self.files = [self.site.conf]  # the versions of this round
         self.quiet = True  # no fault and no other step can explain a missing effect
         self.faults: list[Future[None]] = []
@@ -294,6 +303,7 @@ class Admin:
     def rest(self, since: float = 0) -> None:
         """Waits until nothing has changed for 2 s, and not before SINCE. Effects are judged only from such a state."""
         if self.quiet and not within(30, lambda: time.time() > since + 2 and self.is_at_rest(2)):
+            self.log("  the cluster is still busy, so rule 4 is off for this round")
             self.quiet = False
 
     def expect(self, effect: object, kind: str, text: str) -> None:

@@ -45,6 +45,12 @@ def problems(status: Any) -> list[str]:
                     if s["state_name"] != "started" or s["frozen"] or s["partial"] or s["waits_for"]]
 
 
+def may_explain(text: str, service: str, services: Iterable[str]) -> bool:
+    """A problem that names only other services does not show the outage of SERVICE."""
+    named = set(re.findall(r"[\w-]+", text)) & set(services)
+    return not named or service in named
+
+
 def check_findings(admin: Admin, node: Any) -> dict[str, str] | None:
     """Faults and warnings of `cman_tool check`, each with its remedy. None: it gave no report."""
     report = admin.ask_json(node, "cman_tool", "check")
@@ -92,7 +98,7 @@ class Advice:
             text = admin.shown(node)
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
-            found = commands_in(text, names)
+            found = [command for command in commands_in(text, names) if "--why" not in command]
             advised += found
             commands = [c for c in found if self.is_due(c) and self.applies(c, text)]
             for command in commands:

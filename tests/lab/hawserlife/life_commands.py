@@ -16,6 +16,9 @@ def parts(admin: Admin, workload: str) -> set[str]:
     """What a command for the workload's service acts on. A mistake may have left that service only some of it."""
     conf, needed = admin.site.conf, life_file.things_for(workload)
     service = life_file.service_of(conf, workload)
+    for other in conf.findall("rm/service"):
+        if other is not service:
+            needed -= life_file.things_of(other)  # the kernel does not show for which service a node holds it
     if service is None or life_file.asks_for(conf, workload):
         return needed
     return needed & life_file.things_of(service) - {"server " + workload}
@@ -47,7 +50,8 @@ def clusvcadm(admin: Admin, words: list[str], effect: Callable[[], object]) -> N
     """EFFECT must hold after a success without a warning."""
     admin.rest()
     node, typed = admin.terminal(), "clusvcadm " + " ".join(words)
-    before = {w: runs_on(admin, w) for w in admin.site.workloads if life_file.asks_for(admin.site.conf, w)}
+    before = {w: runs_on(admin, w) for w in admin.site.workloads
+              if life_file.asks_for(admin.site.conf, w) and parts(admin, w)}
     predicted = admin.ask_json(node, "clusvcadm", *(w for w in words if w != "--wait"), "--dry-run")
     result = admin.type(node, "clusvcadm", *words)
     if result.code == 0 and not result.err and "Warning" not in result.out:

@@ -6,7 +6,7 @@ import time
 from hawserlab import lab_postgres
 
 from . import life_commands, life_faults, life_tasks
-from .life_admin import Admin, Skipped, step, within
+from .life_admin import Admin, Skipped, fault, within
 
 SYNCHRONOUS = "SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'"
 CUT = "table inet cut { chain in { type filter hook input priority 0; tcp sport 5432 drop; }; }"
@@ -34,7 +34,7 @@ def out_of_sync(admin: Admin) -> list[str]:
     return [node.name for node in admin.site.members if node.name not in good]
 
 
-@step
+@fault
 def cut_replication(admin: Admin, role: str, seconds: str) -> None:
     """The node receives nothing from a primary. That excuses no fencing."""
     node = admin.member(role)
@@ -44,7 +44,7 @@ def cut_replication(admin: Admin, role: str, seconds: str) -> None:
                                      is not None))
 
 
-@step
+@fault
 def lose_copy(admin: Admin, role: str) -> None:
     """The node crashes, and returns without its data folder."""
     life_tasks.whole_cluster(admin)

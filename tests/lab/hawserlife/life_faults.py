@@ -7,7 +7,7 @@ from typing import Any, Callable
 from hawserlab import lab_net
 
 from . import life_commands, life_file, life_kernel, life_power
-from .life_admin import Admin, Skipped, step, within
+from .life_admin import Admin, Skipped, fault, step, within
 from .life_network import Cable, Path
 from .life_site import BOOT_SECONDS
 
@@ -23,14 +23,21 @@ def concern_the_split(admin: Admin) -> None:
     admin.judge.splits.append(life_power.Concern(time.time(), sides))
 
 
+def is_brief(admin: Admin, seconds: float) -> bool:
+    """The round's first fault, and shorter than corosync's token. It excuses no fencing."""
+    return not admin.faults and 1000 * seconds < admin.site.shape.token
+
+
 def begin(admin: Admin, seconds: str, text: str, end: Callable[[], object]) -> None:
     def logged_end() -> None:
         end()
         admin.log("ended: " + text)
 
     admin.log("FAULT: " + text)
+    brief = is_brief(admin, float(seconds))
     admin.after(float(seconds), logged_end)
-    concern_the_split(admin)
+    if not brief:
+        concern_the_split(admin)
 
 
 def fail_network(admin: Admin, seconds: str, text: str, cables: list[Cable], paths: list[Path]) -> None:
@@ -38,7 +45,7 @@ def fail_network(admin: Admin, seconds: str, text: str, cables: list[Cable], pat
     begin(admin, seconds, text, lambda: admin.site.network.repair(cables, paths))
 
 
-@step
+@fault
 def crash(admin: Admin, role: str) -> None:
     node = admin.member(role)
     admin.log("FAULT: %s crashes" % node.name)
@@ -55,7 +62,7 @@ def lose(admin: Admin, node: Any) -> float:
     return float(node.crash())
 
 
-@step
+@fault
 def dies(admin: Admin, role: str) -> None:
     """The next step begins when the others have taken over."""
     node, was_quiet, faults = admin.member(role), admin.quiet, len(admin.faults)
@@ -74,7 +81,7 @@ def power_returns(node: Any) -> None:
         node.boot(wait=False)
 
 
-@step
+@fault
 def blackout(admin: Admin, seconds: str) -> None:
     """All machines lose their power. It returns to one after the other, within SECONDS."""
     nodes = list(admin.site.members)
@@ -84,12 +91,13 @@ def blackout(admin: Admin, seconds: str) -> None:
         admin.after(BOOT_SECONDS + int(seconds) * k / (len(nodes) - 1), functools.partial(power_returns, node))
 
 
-@step
+@fault
 def stall(admin: Admin, role: str, seconds: str) -> None:
     node = admin.member(role)
     if not node.is_up():
         raise Skipped(node.name + " is off")
-    admin.judge.concern({node.name})
+    if not is_brief(admin, float(seconds)):
+        admin.judge.concern({node.name})
     node.pause()
     begin(admin, seconds, "%s stands still" % node.name, node.resume)
 
@@ -99,19 +107,19 @@ def networks_of(admin: Admin, network: str) -> tuple[int, ...]:
     return admin.site.network.rings if network == "cluster" else (NETWORKS[network],)
 
 
-@step
+@fault
 def cable(admin: Admin, role: str, network: str, seconds: str) -> None:
     name, networks = admin.member(role).name, networks_of(admin, network)
     fail_network(admin, seconds, "%s has no %s cable" % (name, network), [(name, n) for n in networks], [])
 
 
-@step
+@fault
 def switch_reboot(admin: Admin, seconds: str) -> None:
     fail_network(admin, seconds, "the switch is down",
                  [(node.name, network) for node in admin.site.lab.nodes for network in NETWORKS.values()], [])
 
 
-@step
+@fault
 def deaf(admin: Admin, role: str, seconds: str) -> None:
     node = admin.member(role)
     fail_network(admin, seconds, "%s hears nobody" % node.name, [],
@@ -126,21 +134,21 @@ def separate(admin: Admin, seconds: str, one: set[str], other: set[str]) -> None
                  [], paths + [(b, a) for a, b in paths])
 
 
-@step
+@fault
 def split(admin: Admin, seconds: str, *roles: str) -> None:
     """The nodes ROLES are cut off from the others; all keep their carrier."""
     side = {admin.member(role).name for role in roles}
     separate(admin, seconds, side, {node.name for node in admin.site.members} - side)
 
 
-@step
+@fault
 def bad_path(admin: Admin, role: str, seconds: str) -> None:
     """One node and the next do not hear each other."""
     members, node = admin.site.members, admin.member(role)
     separate(admin, seconds, {node.name}, {members[(members.index(node) + 1) % len(members)].name})
 
 
-@step
+@fault
 def bmc_hangs(admin: Admin, role: str, seconds: str) -> None:
     node = admin.member(role)
     if not node.bmc.process:
@@ -149,7 +157,7 @@ def bmc_hangs(admin: Admin, role: str, seconds: str) -> None:
     begin(admin, seconds, "the BMC of %s does not answer" % node.name, lambda: node.bmc.process and node.bmc.wake())
 
 
-@step
+@fault
 def kill(admin: Admin, role: str, program: str) -> None:
     node = admin.member(role)
     if program in life_kernel.DAEMONS - {"ccsd"}:
@@ -162,10 +170,12 @@ def kill(admin: Admin, role: str, program: str) -> None:
 
 @step
 def busy(admin: Admin, workload: str, seconds: str) -> None:
-    """A forgotten shell keeps the file system busy. A node that cannot unmount it may reset itself."""
+    """A forgotten shell keeps the file system busy. Without force_unmount, that may cost the node."""
     if workload not in admin.site.devices:
         raise Skipped(workload + " has no file system")
     node = admin.member("@" + workload)
-    admin.judge.concern({node.name})
+    if any(fs.get("device") == life_file.DEVICE % workload and fs.get("force_unmount") != "1"
+           for fs in admin.site.conf.iter("fs")):
+        admin.judge.concern({node.name})
     admin.ask(node, "setsid", "-f", "env", "-C", life_file.MOUNTPOINTS[workload], "sleep", seconds)
     begin(admin, seconds, "a shell on %s has the disk of %s in use" % (node.name, workload), lambda: None)

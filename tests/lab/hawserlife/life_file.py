@@ -171,12 +171,9 @@ def asks_for(conf: Element, workload: str) -> bool:
 
 
 def recovers(conf: Element, workload: str) -> bool:
-    """The file does not ask to disable the service after a failure."""
-    return all("disable" not in service.get("recovery", "") for service in services_of(conf, workload))
-
-
-def starts_by_itself(conf: Element, workload: str) -> bool:
-    return all(service.get("autostart") not in ("0", "no") for service in services_of(conf, workload))
+    """The file asks that the service starts by itself, also after a failure."""
+    return all("disable" not in service.get("recovery", "") and service.get("autostart") not in ("0", "no")
+               for service in services_of(conf, workload))
 
 
 def allowed_nodes(conf: Element, service: Element) -> frozenset[str | None] | None:

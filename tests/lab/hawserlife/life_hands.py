@@ -32,7 +32,7 @@ def left_unit(admin: Admin, node: Any, workload: str, state: str) -> Leftover:
             admin.type(node, "systemctl", "stop", package.unit)
 
     return Leftover(node, "%s is %s" % (package.name, state), r"%s|(port |:)%d\b" % (server.program, server.port),
-                    undo, None if state == "enabled" else node.boots(), workload)
+                    undo, None if state == "enabled" else node.boots())
 
 
 def leave_enabled_units(admin: Admin) -> None:
@@ -65,6 +65,7 @@ def start_unit(admin: Admin, role: str, workload: str) -> None:
         raise Skipped("the unit itself would mount the disk a second time")
     admin.must(node, "systemctl", "start", package.unit)
     admin.forget(left_unit(admin, node, workload, "started"))
+    admin.hindered.add(workload)
 
 
 @step
@@ -81,7 +82,8 @@ def mount_disk(admin: Admin, role: str, disk: str) -> None:
     admin.must(node, "mount", "-o", "X-mount.mkdir", device, folder)
     names = "|".join(map(re.escape, (folder, device, site.devices[disk], "fs:" + disk, disk + "-disk")))
     admin.forget(Leftover(node, "disk %s is mounted" % disk, names, lambda: admin.type(node, "umount", folder),
-                          node.boots(), "app" if disk == "spare" else disk))
+                          node.boots()))
+    admin.hindered.add("app" if disk == "spare" else disk)
     if disk == "spare":
         with editing:
             conf = copy.deepcopy(site.conf)

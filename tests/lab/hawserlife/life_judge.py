@@ -51,9 +51,9 @@ class Judge:
         self.untied: dict[str, float] = {}  # since then the file lets a server run without its disk
 
     def report(self, rule: int, kind: str, text: str) -> None:
-        """Only the first finding of a kind counts in a round."""
+        """Only the first finding of a kind counts in a round, but each one of rule 1."""
         with self.lock:
-            if all(found[:2] != (rule, kind) for found in self.findings):
+            if all(found[:2] != (rule, kind) or rule == 1 and found.text != text for found in self.findings):
                 self.findings.append(Finding(rule, kind, text))
                 self.log("JUDGE: %s" % (self.findings[-1],))
 
@@ -101,9 +101,11 @@ class Judge:
             if len(nodes) > 1 and len(set(nodes) & set(life_kernel.users(self.look(), thing))) > 1:
                 self.report(1, "two holders", "%s is on %s" % (thing, " and ".join(nodes)))
 
-    def check_writes(self) -> None:
-        """To be called while all workloads run."""
+    def check_writes(self, served: list[str]) -> None:
+        """Only the data of a workload that is SERVED can be read."""
         for name, read_stored in (("db", self.site.database.stored), ("app", self.stored_by_app)):
+            if name not in served:
+                continue
             answers = self.site.clients[name].read()
             self.must_exist[name] |= {row for when, row in answers[self.unverified[name]:]
                                       if when < self.untied.get(name, life_power.FOREVER) - 2}

@@ -15,7 +15,7 @@ class KnownFault(NamedTuple):
     issue: int
     what: str
     finding: str  # a regular expression for its start
-    after: list[str]  # regular expressions that must all match the round's story before the finding
+    after: list[str]  # regular expressions that must all match the round's story, up to and with the finding
 
     def explains(self, finding: Finding, story: str) -> bool:
         return bool(re.match(self.finding, str(finding))) and all(re.search(pattern, story) for pattern in self.after)

@@ -36,11 +36,13 @@ ident_file = '{PG_FOLDER}/pg_ident.conf'
 external_pid_file = '/var/run/postgresql/{PG_CLUSTER.replace("/", "-")}.pid'
 unix_socket_directories = '/var/run/postgresql'
 port = 5432
+cluster_name = '{PG_CLUSTER}'
+include_dir = 'conf.d'
 shared_buffers = 8MB
 max_wal_size = 64MB
 min_wal_size = 32MB
 """
-PG_ACCESS = "local all all trust\nhost all,replication all 10.77.0.0/24 trust\n"
+PG_ACCESS = "local all all peer\nhost all,replication all 10.77.0.0/24 trust\n"
 # Debian's own init script reports the state of postgresql.service, which is active without any server.
 PG_WRAPPER = f"""#!/bin/sh
 control="pg_ctlcluster --skip-systemctl-redirect {PG_CLUSTER}"
@@ -66,6 +68,7 @@ def install_postgresql(node: Any, shape: Shape, data: str) -> None:
     for name, text in (("postgresql", PG_SETTINGS + listen), ("pg_hba", PG_ACCESS), ("pg_ident", ""),
                        ("start", "auto\n")):
         node.write("%s/%s.conf" % (PG_FOLDER, name), text)
+    os.mkdir(node.path(PG_FOLDER + "/conf.d"))
     node.write(PG_SCRIPT, PG_WRAPPER, 0o755)
     os.makedirs(node.path(os.path.dirname(PG_DATA)))
     lab_disk.run("cp", "-a", "--sparse=always", data, node.path(PG_DATA))

@@ -27,9 +27,7 @@ def left_down(admin: Admin, workloads: Collection[str], nodes: Collection[Any] =
 def expect_recovery(admin: Admin, event: str, nodes: Collection[Any] = ()) -> None:
     """Rule 3, for an EVENT that has hit a sound cluster alone: no remedy may be needed."""
     wait(admin.faults)
-    hindered = {left.hinders for left in admin.forgotten()}
-    workloads = [w for w in admin.site.workloads
-                 if life_file.starts_by_itself(admin.site.conf, w) and w not in hindered]
+    workloads = [w for w in admin.site.workloads if life_file.recovers(admin.site.conf, w) and w not in admin.hindered]
     if not admin.overlapped and (down := left_down(admin, workloads, nodes)) and not admin.overlapped:
         admin.show_tools()
         admin.judge.report(3, "needs a person",
@@ -56,17 +54,21 @@ def test_survival(admin: Admin, role: str) -> None:
     wait(admin.faults)
     if not within(admin.limits.remedy, lambda: admin.is_at_rest(2), every=1):
         raise Skipped("the cluster is not at rest")
-    node, steps = admin.member(role), admin.steps_begun
+    node, steps = admin.member(role), admin.counts["steps"]
     said = promise(admin, node)
+    if said.get("survives") not in ("yes", "no") and admin.is_sound():
+        admin.judge.report(6, "no verdict", "clustat --survival does not judge the loss of %s in a sound cluster: %s"
+                           % (node.name, said.get("summary", "it is not listed")))
     if said.get("survives") != "yes":
         raise Skipped("the tools promise nothing: " + said.get("summary", node.name + " is not listed"))
     admin.log("the tools say of the loss of %s: %s" % (node.name, said["summary"]))
     given_up = {fate["service"] for fate in said["services"] or () if not fate["to"]}
     promised = [w for w in admin.served()
                 if life_file.asks_for(admin.site.conf, w) and "service:" + admin.service(w) not in given_up]
+    admin.counts["losses"] += 1
     life_faults.lose(admin, node)
     down = left_down(admin, promised)
-    if down and admin.steps_begun == steps:
+    if down and admin.counts["steps"] == steps:
         admin.show_tools()
         admin.judge.report(6, "false green", "%s stayed down, although clustat --survival said that the loss of %s "
                            "would be survived" % (" and ".join(down), node.name))
@@ -90,6 +92,6 @@ def restart_daemons(admin: Admin) -> None:
 
 @step
 def move_services(admin: Admin) -> None:
-    served = [w for w in admin.served() if life_file.asks_for(admin.site.conf, w)]
+    served = [w for w in admin.served() if life_file.asks_for(admin.site.conf, w) and life_commands.parts(admin, w)]
     for workload in {admin.service(w): w for w in served}.values():
         life_commands.relocate(admin, workload)

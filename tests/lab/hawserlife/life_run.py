@@ -7,11 +7,11 @@ import contextlib
 import threading
 import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from typing import Any, Callable, Iterator, NamedTuple
+from typing import Any, Callable, Collection, Iterator, NamedTuple
 
-from . import (life_advice, life_copies, life_file, life_hands, life_packages, life_power, life_tasks, life_updates,
-               life_world)
-from .life_admin import STEPS, Admin, Limits, Skipped, within
+from . import (life_advice, life_copies, life_file, life_hands, life_packages, life_power, life_proof, life_tasks,
+               life_updates, life_world)
+from .life_admin import FAULTS, STEPS, Admin, Limits, Skipped, within
 from .life_advice import Advice
 from .life_judge import Finding, Judge
 from .life_site import BOOT_SECONDS, Site
@@ -50,15 +50,20 @@ class Life:
             action()
         except Skipped as reason:
             self.log("  skipped: %s" % reason)
+            self.admin.counts["skipped"] += 1
         except OSError as error:
             if self.admin.quiet:
                 raise
             self.log("  broken off, since a node went down: %s" % error)
 
-    def run_step(self, step: Step) -> None:
+    def run_step(self, step: Step, is_last: bool) -> None:
+        admin, function = self.admin, STEPS[step.words[0]]
+        is_single_fault = is_last and function in FAULTS and admin.quiet and admin.is_sound()
         self.log(str(step))
-        self.admin.steps_begun += 1
-        self.attempt(lambda: STEPS[step.words[0]](self.admin, *step.words[1:]))
+        admin.counts["steps"] += 1
+        self.attempt(lambda: function(admin, *step.words[1:]))
+        if is_single_fault:
+            life_proof.expect_recovery(admin, " ".join(step.words))
 
     def run_steps(self, steps: Round) -> None:
         running: list[Future[None]] = []
@@ -67,7 +72,7 @@ class Life:
                 wait(running)
             elif wait(running, step.after).not_done:
                 self.admin.quiet, self.admin.overlapped = False, True
-            running.append(self.pool.submit(self.run_step, step))
+            running.append(self.pool.submit(self.run_step, step, len(running) == len(steps) - 1))
         for future in running:
             future.result()
         while wait(self.admin.faults, 2).not_done:
@@ -107,8 +112,8 @@ class Life:
         self.bring_back()
         is_sound = self.settle() and (not self.clean_up() or self.settle())
         self.judge.check_power()
+        self.judge.check_writes(self.site.workloads if is_sound else self.wanted(self.admin.served()))
         if is_sound:
-            self.judge.check_writes()
             self.check_own_servers()
         for watcher in self.watchers:
             if watcher.done():
@@ -277,11 +282,17 @@ class Life:
 
     # Rule 5.
 
-    def shows_no_problem(self, node: Any) -> bool:
-        if life_advice.problems(self.admin.ask_json(node, "clustat")):
-            return False
-        found = life_advice.check_findings(self.admin, node)
-        return found is not None and set(found) <= self.usual
+    def unexplained(self, node: Any, workloads: list[str]) -> list[str]:
+        """Those of WORKLOADS for which the tools on NODE show no problem."""
+        def left_by(texts: Collection[str]) -> list[str]:
+            return [w for w in workloads for service in life_file.services_of(conf, w)
+                    if not any(life_advice.may_explain(text, service.attrib["name"], names) for text in texts)]
+
+        conf = self.site.conf
+        names = [service.get("name", "") for service in conf.findall("rm/service")]
+        workloads = workloads and left_by(life_advice.problems(self.admin.ask_json(node, "clustat")))
+        found = life_advice.check_findings(self.admin, node) if workloads else None
+        return [] if found is None else left_by(set(found) - self.usual)
 
     def wanted(self, workloads: list[str]) -> list[str]:
         return [name for name in workloads if life_file.asks_for(self.site.conf, name)]
@@ -289,8 +300,8 @@ class Life:
     def live_with_mistake(self) -> None:
         """A mistake that has cut a client off stays until a tool shows a problem, or rule 5 has had its time."""
         def is_noticed() -> bool:
-            return (not self.wanted(self.silent(2)) or any(found.rule == 5 for found in self.judge.findings)
-                    or not any(map(self.shows_no_problem, self.admin.running())))
+            return (any(found.rule == 5 for found in self.judge.findings)
+                    or not any(self.unexplained(node, self.wanted(self.silent(2))) for node in self.admin.running()))
 
         if self.admin.mistaken:
             within(self.limits.silence + self.limits.remedy, is_noticed, every=3)
@@ -300,8 +311,8 @@ class Life:
             silent = self.wanted(self.silent(self.limits.silence))
             for node in self.admin.running() if silent else ():
                 # The second look excludes the moment in which a service has just started.
-                if (self.shows_no_problem(node) and not over.wait(3) and self.shows_no_problem(node)
-                        and (still := set(silent) & set(self.silent(self.limits.silence)))):
+                if ((hidden := self.unexplained(node, silent)) and not over.wait(3)
+                        and (still := set(self.unexplained(node, hidden)) & set(self.silent(self.limits.silence)))):
                     self.judge.report(5, "no problem shown", "%s has not answered for %g s, and clustat and cman_tool "
                                       "check on %s show no problem" % (min(still), self.limits.silence, node.name))
 

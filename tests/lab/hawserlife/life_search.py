@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """One life from its boot to its first failure: drawn from a seed, or replayed from a story."""
+import collections
 import dataclasses
 import itertools
 import random
@@ -29,6 +30,7 @@ class Ending(NamedTuple):
     failure: Finding | None
     lines: list[str]  # what happened in the last round
     passed_over: list[tuple[KnownFault, Finding, int]]  # each with the number of its round
+    counts: "collections.Counter[str]"  # see Admin
 
 
 def live(shape: Shape, rounds: Callable[[Life], Iterable[Round]], settings: Settings) -> Ending:
@@ -42,14 +44,14 @@ def live(shape: Shape, rounds: Callable[[Life], Iterable[Round]], settings: Sett
         while True:
             story = "\n".join([str(shape), "members=%d" % len(life.site.members), *outcome.lines])
             for finding in outcome.findings:
-                before = story.partition("JUDGE: %s" % (finding,))[0]
+                before = "".join(story.partition("JUDGE: %s" % (finding,))[:2])
                 fault = next((known for known in settings.known if known.explains(finding, before)), None)
                 if not fault:
-                    return Ending(Story(shape, tuple(played)), finding, outcome.lines, passed_over)
+                    return Ending(Story(shape, tuple(played)), finding, outcome.lines, passed_over, life.admin.counts)
                 settings.echo("known fault: " + fault.name)
                 passed_over.append((fault, finding, len(played)))
             if not outcome.is_sound or (steps := next(upcoming, None)) is None:
-                return Ending(Story(shape, tuple(played)), None, outcome.lines, passed_over)
+                return Ending(Story(shape, tuple(played)), None, outcome.lines, passed_over, life.admin.counts)
             played.append(steps)
             settings.echo("round %d" % len(played))
             outcome = life.play(steps)

@@ -5,10 +5,13 @@ import signal
 import time
 from typing import Any
 
+from hawserlab.lab_traffic import INSIDE_ROUTER
+
 from . import life_commands, life_faults, life_file, life_packages, life_proof
-from .life_admin import Admin, Skipped, step, within
+from .life_admin import Admin, Skipped, fault, step, within
 from .life_site import BOOT_SECONDS, NO_ADDRESSES
 
+ROUTER = {"address " + life_file.LVS.address, "address " + INSIDE_ROUTER}
 BLIP_SECONDS = 1
 LONGEST_BLIP = 2.5  # a busy machine is slow to put the cables back
 
@@ -20,26 +23,27 @@ def chosen(admin: Admin, roles: tuple[str, ...]) -> list[Any]:
 
 def expect_no_restart(admin: Admin, since: float, event: str) -> None:
     def touched() -> list[str]:
-        return sorted(thing for thing in admin.judge.changed_since(since) if not thing.startswith("address "))
+        return sorted(admin.judge.changed_since(since) - ROUTER)
 
     if within(life_commands.NOTICE_SECONDS, touched) and admin.quiet:
         admin.judge.report(2, "needless restart", "the cluster stopped %s after %s" % (", ".join(touched()), event))
 
 
-@step
+@fault
 def blip(admin: Admin, network: str, *roles: str) -> None:
-    """The links go down for a second. If corosync has no other link, that may be a split."""
+    """The links go down for a second. If corosync has no other link and a short token, that is a split."""
     admin.rest()
     names, cabling = [node.name for node in chosen(admin, roles)], admin.site.network
     networks = life_faults.networks_of(admin, network)
     cables = [(name, number) for name in names for number in networks]
     event, begun = "a blip of the %s link of %s" % (network, "+".join(names)), time.time()
-    if set(cabling.rings) <= set(networks):
+    if set(cabling.rings) <= set(networks) and not life_faults.is_brief(admin, BLIP_SECONDS):
         life_faults.fail_network(admin, str(BLIP_SECONDS), event, cables, [])
         return
     admin.log("FAULT: " + event)
     cabling.fail(cables, [])
-    life_faults.concern_the_split(admin)  # another fault may have taken the other link
+    if admin.faults:  # one of them may have taken the other link
+        life_faults.concern_the_split(admin)
     time.sleep(max(0, begun + BLIP_SECONDS - time.time()))
     cabling.repair(cables, [])
     if time.time() < begun + LONGEST_BLIP:
@@ -119,28 +123,27 @@ def break_server(admin: Admin, workload: str) -> None:
     node.write(package.config, saved + "a typo {\n")
     try:
         life_faults.kill(admin, node.name, life_file.WORKLOADS[workload].program)
-        if life_file.recovers(admin.site.conf, workload):
-            life_proof.expect_recovery(admin, "%s cannot start on %s any more" % (package.name, node.name))
+        life_proof.expect_recovery(admin, "%s cannot start on %s any more" % (package.name, node.name))
     finally:
         node.write(package.config, saved)
 
 
 @step
 def hang_database(admin: Admin, seconds: str) -> None:
-    """The primary's processes stand still, while its node runs."""
-    node, program = admin.member("@db"), life_file.DB.program
+    """The database's processes stand still. A replicated one must fail over during a hang of over a minute."""
+    was_sound, node, program = admin.is_sound(), admin.member("@db"), life_file.DB.program
+    event = "the database on %s hangs" % node.name
     node.kill(program, signal.SIGSTOP)
-    life_faults.begin(admin, seconds, "the database on %s hangs" % node.name,
-                      lambda: node.kill(program, signal.SIGCONT))
+    if was_sound and admin.site.shape.replicated and int(seconds) > admin.limits.down:
+        life_proof.expect_recovery(admin, event)
+        seconds = "0"
+    life_faults.begin(admin, seconds, event, lambda: node.kill(program, signal.SIGCONT))
 
 
-@step
+@fault
 def drop_address(admin: Admin, workload: str) -> None:
     """Another program removes a floating address, as a restart of the network does."""
-    was_sound, node = admin.is_sound(), admin.member("@" + workload)
-    event = "%s loses the address of %s" % (node.name, workload)
-    admin.log("FAULT: " + event)
+    node = admin.member("@" + workload)
+    admin.log("FAULT: %s loses the address of %s" % (node.name, workload))
     admin.after(0, lambda: None)
     admin.must(node, "ip", "address", "flush", "to", life_file.WORKLOADS[workload].address)
-    if was_sound and life_file.recovers(admin.site.conf, workload):
-        life_proof.expect_recovery(admin, event)

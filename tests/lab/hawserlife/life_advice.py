@@ -11,6 +11,7 @@ TOOLS = r"\b(?:clusvcadm|ccs_tool|cman_tool|fence_tool|fence_node|fence_ack_manu
 # A command ends at the first word that is none of these, no option, no number and no name of the cluster.
 WORDS = {"start", "stop", "restart", "enable", "join", "leave", "expected", "maintenance", "off", "rgmanager", "fenced",
          "cman", "ccsd", "dlmd", "hawser.target"}
+START = ("systemctl", "start", "hawser.target")
 # The remedy for a change that corosync cannot take over while it runs.
 RESTART_ALL = "stop hawser.target on all nodes and then start it"
 # The administrator promises that a node is off.
@@ -138,7 +139,10 @@ class Advice:
                 if other.name in command or "expected" in command and not self.sees(node, other):
                     admin.log("makes sure that %s is off" % other.name)
                     other.crash()
-        admin.type(node, *command, text="absolutely\n")
+        if command == START:  # it waits for quorum, so it is typed at once on all nodes that need it
+            admin.everywhere({node} | set(admin.awake(admin.site.members)) - set(admin.running()), *command)
+        else:
+            admin.type(node, *command, text="absolutely\n")
 
     def sees(self, node: Any, other: Any) -> bool:
         status = self.admin.ask_json(node, "clustat") or {}

@@ -48,7 +48,12 @@ def test_the_outage_is_the_sum_of_the_pauses(answers, seconds):
     (Result(90, unrecovered=True), Result(90), "lost: no recovery"),
     (Result(60), Result(lost_writes=1), "safer: lost writes"),
     (Result(steps_by_hand=1), Result(mounted_twice=True), "safer: disk mounted twice"),
-    (Result(60, lost_writes=1), Result(lost_writes=5), "lost: outage"),
+    (Result(60, lost_writes=1), Result(lost_writes=5), "lost: lost writes, outage"),
+    (Result(lost_writes=1), Result(lost_writes=5), "lost: lost writes"),
+    (Result(unrecovered=True), Result(unrecovered=True), "lost: no recovery"),
+    (Result(unrecovered=True), Result(lost_writes=1), "lost: no recovery"),
+    (Result(mounted_twice=True), None, "lost: disk mounted twice"),
+    (Result(60), None, "not compared"),
     (Result(), Result(lost_writes=5), "won: lost writes")])
 def test_verdict(hawser, peer, said):
     assert str(verdict(hawser, peer)) == said
@@ -154,10 +159,17 @@ def test_each_reason_of_a_lost_row_must_be_a_known_fault(tmp_path, finding, code
     results, known = tmp_path / "results", tmp_path / "known"
     peers_store.save(results, {"slow-stop": {"hawser": record(Result(9, nodes_off=1)), "peer": record(Result())}})
     known.write_text('[one]\nissue = 1\nwhat = "slow"\nfinding = "%s"\nafter = []\n' % finding)
-    done = peers("--report", "--results", results, "--known", known)
+    done = peers("--report", "--results", results, "--known", known, "--story", "slow-stop")
     assert (done.returncode, done.stderr) == (code, "")
-    assert "lost: outage, nodes off" in done.stdout and "not compared" in done.stdout
+    assert "lost: outage, nodes off" in done.stdout
     assert ("NEW FAULT: peers: slow-stop: nodes off" in done.stdout) == bool(code)
+
+
+def test_a_report_names_missing_results_and_slow_runs(tmp_path):
+    peers_store.save(tmp_path / "results", {"slow-stop": {"hawser": record(Result(1), Result(50), Result(2))}})
+    done = peers("--report", "--results", tmp_path / "results", "--story", "slow-stop")
+    assert done.returncode == 3 and "--story slow-stop" in done.stderr and "not compared" in done.stdout
+    assert done.stdout.count("slow run") == 1 and "outage 50.0 s" in done.stdout
 
 
 @pytest.mark.parametrize("argv, said", [

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """bench/peers as it is typed: one story, one side after the other. ./check --release plays all stories."""
+import os
 import shutil
 import subprocess
 
@@ -8,6 +9,7 @@ from hawserlab.lab_lab import TOP
 from hawserpeers import peers_store
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 @pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
 @pytest.mark.needs("pulse", "lvs_convert")
 def test_both_pairs_of_routers_recover_from_a_crash(tmp_path):

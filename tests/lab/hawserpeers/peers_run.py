@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from hawserlab import LabError
+from hawserlife.life_power import CAUSES
 
 from .peers_site import Answers, Site, Step
 from .peers_verdict import Result, outage
@@ -17,7 +18,6 @@ SET_UP_S = 300
 # How long the administrator leaves the site alone before each step by hand.
 PATIENCE_S = 90
 REST_S = (4, 9)  # a random time in this range, so that events meet the managers' checks at different moments
-POWER_CUTS = ("power off done", "reset done", "machine reset itself", "machine switched itself off")
 
 
 class Unrecovered(Exception):
@@ -75,7 +75,7 @@ class Run:
 
     def nodes_off(self) -> int:
         """To fence a node that has crashed costs nothing."""
-        return sum(any(when > self.begin and text in POWER_CUTS for when, text in node.bmc.record())
+        return sum(any(when > self.begin and CAUSES.get(text) for when, text in node.bmc.record())
                    for node in self.site.nodes if node not in self.crashed)
 
 

@@ -107,6 +107,7 @@ def link_blips(run: Run) -> None:
 def address_is_removed(run: Run) -> None:
     sh(run.active, "ip addr del %s/24 dev eth0" % VIP)
     run.wait_served(typed(run.active, "ip addr add %s/24 dev eth0" % VIP))
+    time.sleep(AFTERMATH_S)
 
 
 def stop_is_slow(run: Run) -> None:

@@ -8,7 +8,7 @@ from hawserlife.life_known import KnownFault
 
 from .peers_store import SIDES, Records
 from .peers_stories import Story
-from .peers_verdict import Result, Verdict, summary, verdict
+from .peers_verdict import Result, Verdict, clearly_worse, summary, verdict
 
 COLUMNS = {"outage_s": "%.1f", "lost_writes": "%d", "nodes_off": "%d", "steps_by_hand": "%d"}
 HEAD = ["story", "peer", "outage, s", "lost writes", "nodes off", "steps by hand", "verdict"]
@@ -20,7 +20,7 @@ class Row(NamedTuple):
     peer: Result | None
 
     def verdict(self) -> Verdict:
-        return verdict(self.hawser, self.peer) if self.hawser and self.peer else Verdict("not compared", [])
+        return verdict(self.hawser, self.peer)
 
     def cell(self, field: str) -> str:
         if field == "lost_writes" and not self.story.sites.peer.stores_data:
@@ -57,6 +57,13 @@ def conditions(stories: Sequence[Story], records: Records) -> list[str]:
         for record in records.get(story.name, {}).values():
             loads.setdefault((record.version, record.machine), []).append(record.load)
     return ["%s: %s, load average %.0f to %.0f" % (*key, min(seen), max(seen)) for key, seen in sorted(loads.items())]
+
+
+def slow_runs(stories: Sequence[Story], records: Records) -> list[str]:
+    """A line for each run whose outage is clearly longer than the median in the table."""
+    return ["slow run: %s, %s: outage %.1f s" % (story.name, record.version, run.outage_s)
+            for story in stories for record in records.get(story.name, {}).values()
+            for run in record.runs if clearly_worse(run, summary(record.runs))]
 
 
 def check(rows: Sequence[Row], known: Sequence[KnownFault]) -> tuple[list[str], bool]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What a client has suffered, and which side wins a row. Both sides are judged by the same rules."""
+"""What a client has suffered, and which side wins a row."""
 import statistics
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
@@ -24,7 +24,7 @@ class Result(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    word: str  # for Hawser: won, even, lost or safer
+    word: str  # for Hawser: won, even, lost, safer or not compared
     reasons: list[str]
 
     def __str__(self) -> str:
@@ -34,6 +34,8 @@ class Verdict(NamedTuple):
 DATA_HARMS = {"lost_writes": "lost writes", "mounted_twice": "disk mounted twice"}
 OTHER_HARMS = {"nodes_off": "nodes off", "steps_by_hand": "steps by hand", "needless_restart": "needless restart",
                "unrecovered": "no recovery"}
+# These are faults of Hawser whatever the peer does.
+INEXCUSABLE = DATA_HARMS | {"unrecovered": OTHER_HARMS["unrecovered"]}
 
 
 def outage(answers: Iterable[float], begin: float, end: float) -> float:
@@ -64,10 +66,15 @@ def clearly_worse(one: Result, other: Result) -> list[str]:
     return exceeds(one, other, DATA_HARMS) + (["outage"] if longer else []) + exceeds(one, other, OTHER_HARMS)
 
 
-def verdict(hawser: Result, peer: Result) -> Verdict:
-    """One clearly worse column loses the row, unless only the peer risks data."""
+def verdict(hawser: Result | None, peer: Result | None) -> Verdict:
+    """An inexcusable harm loses the row. So does one clearly worse column, unless the peer risks data."""
+    faults = exceeds(hawser, Result(), INEXCUSABLE) if hawser else []
+    if not hawser or not peer:
+        return Verdict("lost" if faults else "not compared", faults)
     worse, better = clearly_worse(hawser, peer), clearly_worse(peer, hawser)
-    if worse and peer.risks_data() and not hawser.risks_data():
+    if faults:
+        return Verdict("lost", list(dict.fromkeys(faults + worse)))
+    if worse and peer.risks_data():
         return Verdict("safer", exceeds(peer, hawser, DATA_HARMS))
     if worse:
         return Verdict("lost", worse)

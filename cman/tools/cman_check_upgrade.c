@@ -144,6 +144,11 @@ static const struct {
 		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
 		" served by address and port. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
 		"and syncdaemon, and does not start without a link." },
+	{ "/cluster/cman[@two_node='1'][not(@wait_for_all)]",
+		"A node that starts without its peer now waits a minute before it believes that the peer is off." },
+	{ "/cluster[qdevice[not(@algorithm='lms')]]/fencedevices/fencedevice[@agent='fence_watchdog']",
+		"A watchdog method now counts beside a qdevice. A node that has one starts no service before its watchdog is "
+		"armed, and resets itself without quorum. Keep all nodes running until the last one is upgraded." },
 };
 
 /* 1: the daemon runs the installed program; 0: another one; negative errno: unknown. */

@@ -489,10 +489,10 @@ def machines(tally, pattern, path):
         child.end()
 
 
-def benchmark(tally, path):
+def benchmark(tally, path, *arguments):
     """Each benchmark checks what it measures, and ends with 0 if that held. Its figures are printed, not judged."""
     name = os.path.basename(path)
-    code = run([path] + BENCH_ARGUMENTS.get(name, []), timeout=5400)
+    code = run([path, *arguments] + BENCH_ARGUMENTS.get(name, []), timeout=5400)
     tally.add("bench: " + name, None if code == 0 else "exit %s" % code)
 
 
@@ -562,6 +562,7 @@ def slow_stages(tally, args, chosen, stage):
 def stages(tally, args, stage):
     """All that follows the build."""
     chosen = Selection(args, words_of(BUILD, "TESTS"))
+    before = tally.passed
     if not args.quick and not args.system and chosen.matches("tarball"):
         stage("tarball")
         tarball(tally)
@@ -575,6 +576,11 @@ def stages(tally, args, stage):
     for path in chosen.bench:
         stage(path)
         tally.part(path, benchmark, TOP + "/" + path)
+    if args.system in check_systems.PEER_GROUPS and chosen.matches("bench/peers"):
+        stage("bench/peers")
+        tally.part("bench/peers", benchmark, TOP + "/bench/peers", "--group", check_systems.PEER_GROUPS[args.system])
+    if tally.passed == before and not tally.failed:
+        tally.add("selection", "no test has run; give --only a part of a test's name")
 
 
 def main():
@@ -595,9 +601,17 @@ def main():
                         "side by side (default %(default)d: two more than there are processors)")
     parser.add_argument("--resume", action="store_true", help="leave out the parts that have passed in an earlier run "
                         "with the same files and options")
+    # ./check refuses a wrong option before it installs anything.
+    parser.add_argument("--parse-only", action="store_true", help=argparse.SUPPRESS)
     args = parser.parse_args()
     if args.lanes < 1:
         parser.error("--lanes must be 1 or more")
+    try:
+        re.compile(args.only or "")
+    except re.error as error:
+        parser.error("--only: %s; give a part of a test's name" % error)
+    if args.parse_only:
+        return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     args.release = args.release or bool(args.system)
     # Without this, libtool under dash runs sed for the base name of each object of a library.

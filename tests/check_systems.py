@@ -14,12 +14,12 @@ SYSTEMS = {
     "cman": [r"cman", r"qdisk", r"qdevice", r"qnetd", r"key_change", r"partition", r"two_nodes", r"bench/token",
              SIMULATOR],
     "fenced": [r"fenc", r"early_sign", r"expulsion", r"pair_race", r"two_nodes", r"watchdog", r"failover",
-               r"test_libraries", SIMULATOR],
+               r"test_libraries", r"outages", SIMULATOR],
     "dlm": [r"dlm", r"gfs2", r"lvmlockd", r"test_guard", r"shared_storage", SIMULATOR],
     "rgmanager": [r"rgmanager", r"test_rg_", r"failover", r"cgroups", r"test_events", r"health", r"left_running",
                   r"login_sessions", r"maintenance", r"new_group", r"placement", r"pre(fetch|flight)", r"rehearsal",
-                  r"survival", r"bench/(recovery|services)", SIMULATOR],
-    "agents": [r"agent", r"address", r"catalogue", r"resource_types", r"nfs_server", r"sample"],
+                  r"survival", r"probe", r"bench/(recovery|services)", SIMULATOR],
+    "agents": [r"agent", r"address", r"catalogue", r"resource_", r"nfs_server", r"sample"],
     "replication": [r"replica", r"postgres", r"drbd", r"bench/soak", SIMULATOR],
     "gnbd": [r"gnbd", r"shared_storage", SIMULATOR],
     "lvs": [r"lvs", r"pulse", r"nanny", r"test_fos", r"sim/pair"],
@@ -29,6 +29,9 @@ SYSTEMS = {
     "life": [r"life", r"peers", r"test_(chaos|endurance)"],
     "harness": [r"/sim", r"test_lab_", r"test_(check|kernel|layout)"],
 }
+# The stories of bench/peers that concern a system.
+PEER_GROUPS = {"cman": "membership", "fenced": "membership", "rgmanager": "services", "replication": "databases",
+               "lvs": "routers"}
 
 
 def unit_source(program: str) -> str | None:

@@ -96,7 +96,37 @@ static struct past past_of(struct sim_world *w, const struct rg_policy *p)
 	return past;
 }
 
-/* A failure excuses a service only until its next complete start. Instances share their resources' records. */
+static bool file_disables(const struct rg_policy *p, const struct past *past)
+{
+	return !p->autostart || p->recovery == RG_MANUAL ||
+	       (past->failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
+}
+
+/* What cluster.conf has disabled stays so when the file changes, as if an operator had asked for it. */
+void sim_remember_disabling(struct sim_world *w, unsigned node, const char *svc)
+{
+	const struct rg *rg = w->node[node].d[SIM_RGM].core;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	struct past past;
+
+	if (!s || !s->policy)
+		return;
+	past = past_of(w, s->policy);
+	if (file_disables(s->policy, &past))
+		sim_check_asked(w, s->policy->service, sim_clusvcadm_op("disable"));
+}
+
+/* The service has started again, so the stop counts as a restart. An open request may be a stop that is still on its way. */
+static void forget_stop(struct rules *r, const char *svc)
+{
+	const uint32_t stop = 1u << sim_clusvcadm_op("stop"), restart = 1u << sim_clusvcadm_op("restart");
+
+	for (unsigned i = 0; i < r->n_asked && !r->n_req && !r->n_ops; i++)
+		if (r->asked[i].ops & stop && !strcmp(r->asked[i].svc, svc))
+			r->asked[i].ops = (r->asked[i].ops & ~stop) | restart;
+}
+
+/* A failure or a stop excuses a service only until its next complete start. Instances share their resources' records. */
 void sim_forget_failures(struct sim_world *w, unsigned node, const char *svc)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
@@ -106,6 +136,7 @@ void sim_forget_failures(struct sim_world *w, unsigned node, const char *svc)
 
 	if (!s || !s->policy || s->owner != rg->self)
 		return;
+	forget_stop(r, svc);
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		ready += rg_takes_part(&rg->cluster.nodes[i]);
 	for (struct resource *k = r->res; k < r->res + r->n_res; k++) {
@@ -276,9 +307,7 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 	bool excused = false;
 
 	if (s->state == RG_DISABLED)
-		excused = !p->autostart || was_asked(&past, "disable") || w->rm_changed ||
-			  p->recovery == RG_MANUAL ||
-			  (past.failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
+		excused = was_asked(&past, "disable") || file_disables(p, &past);
 	else if (s->state == RG_FAILED)
 		excused = past.failed & SIM_FAILED_STOP;
 	else if (s->state == RG_STOPPED)

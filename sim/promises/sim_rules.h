@@ -233,6 +233,7 @@ void sim_promise_s7_disabled_heard(struct sim_world *w, unsigned node, const str
 /* sim_promise_rest.c: when all faults have been over for a while. */
 void sim_promises_at_rest(struct sim_world *w);
 void sim_forget_failures(struct sim_world *w, unsigned node, const char *svc);	/* that node sees it started */
+void sim_remember_disabling(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t child);
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_s7_checks_on_time(struct sim_world *w, unsigned node);

@@ -290,10 +290,39 @@ static sim_nodes nodes_claimed(const struct sim_world *w, const struct rg *rg, c
 	return nodes;
 }
 
+static bool is_identity(void *identity, const struct rg_resource *r)
+{
+	return !strcmp(r->identity, identity);
+}
+
+static bool is_disk_of(void *other_policy, const struct rg_resource *r)
+{
+	return r->sharing == RG_CONTESTED && clu_res_device(&r->res) &&
+	       rg_each_resource(other_policy, is_identity, (char *)r->identity);
+}
+
+/* Where another service has one of its disks, no other node may mount that. */
+static sim_nodes nodes_without_its_disk(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
+{
+	sim_nodes nodes = 0;
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+
+		if (o == s || !rg_each_resource(s->policy, is_disk_of, (void *)o->policy))
+			continue;
+		for (unsigned i = 1; i <= w->n_nodes; i++)
+			if (rg_may_be_active_on(o, w->node[i].nodeid))
+				nodes |= ~SIM_BIT(i);
+	}
+	return nodes;
+}
+
 /* Is there a node with room, without a claim against it, and without a failed start since it last ran? */
 static bool has_untried_node(struct sim_world *w, struct rg *rg, const struct rg_svc *s)
 {
-	return nodes_with_room(w, rg, s) & ~nodes_claimed(w, rg, s) & ~past_of(w, s->policy).start_failed_on;
+	return nodes_with_room(w, rg, s) & ~nodes_claimed(w, rg, s) & ~nodes_without_its_disk(w, rg, s) &
+	       ~past_of(w, s->policy).start_failed_on;
 }
 
 /*

@@ -96,7 +96,16 @@ enum rg_ruling rg_protect_disk(struct rg *rg, struct rg_svc *s, const struct rg_
 			return RG_STEP_WAITS;
 		snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node",
 			st->inst->key, o->name, device, rg_node_name(rg, node));
+		memcpy(s->local->retry.disk_holder, o->name, sizeof(o->name));
 		return RG_STEP_FAILS;
 	}
 	return RG_STEP_RUNS;
+}
+
+bool rg_disk_was_released(const struct rg *rg, const struct rg_svc *s)
+{
+	const char *name = s->local->retry.disk_holder;
+	const struct rg_svc *holder = rg_svc_find(&rg->cluster, name);
+
+	return *name && (!holder || !other_node(rg, holder));
 }

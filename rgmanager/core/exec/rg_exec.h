@@ -17,6 +17,10 @@ void rg_copies_act(struct rg *rg);
 uint64_t rg_copies_deadline(const struct rg *rg);
 const struct rg_position *rg_copy_position(const struct rg *rg, const struct rg_svc *s); /* of this node; NULL: not known */
 
+/* rg_disk.c */
+/* Its last start here was barred by another service's mount, and no other node has that any more. */
+bool rg_disk_was_released(const struct rg *rg, const struct rg_svc *s);
+
 /* rg_event_run.c */
 void rg_events_act(struct rg *rg);
 

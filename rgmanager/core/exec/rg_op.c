@@ -120,6 +120,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
+	*l->retry.disk_holder = '\0';
 	l->never_started = false;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */

@@ -307,7 +307,8 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg_apply_probe(rg, n, m);
 		break;
 	case RG_M_RETRY:
-		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from, "a link is back that was down when its start failed");
+		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from,
+			*m->why ? m->why : "a link is back that was down when its start failed");
 		break;
 	case RG_M_SURVEY:
 		rg_apply_survey(rg, n, m);

@@ -54,6 +54,7 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 		rg_plan_answers(rg, s);
 	/* A failed start is not repeated before something changes; a missing node is waited for. */
 	rg_svc_arm(s, again);
+	rg->retries_due = rg->retries_due || !again;
 	rg_route_clear(s);
 	if (failure)
 		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);

@@ -62,6 +62,7 @@ struct rg_heard_resources {
 
 struct rg_retry {
 	uint64_t start_ms; /* when the start here began, or failed; 0: the service has been started since */
+	char disk_holder[RG_NAME_MAX]; /* the service whose mount on another node has barred that start; "": none did */
 	unsigned attempts; /* that this node is still to ask for */
 	uint32_t pause_ms;
 	uint64_t not_before_ms;

@@ -23,7 +23,7 @@ enum rg_msg_kind {
 	RG_M_SEARCH, /* whether a guest runs on the sender (code: enum rg_search_answer) */
 	RG_M_FAILBACK, /* by the owner's clock the failback window of a service is open (rg_failback.c) */
 	RG_M_PROBE, /* the sender's verdict of a probe; code: enum rg_probe_code (rg_probe_run.c) */
-	RG_M_RETRY, /* a link is back that the sender lacked when it failed to start the service (rg_retry.c) */
+	RG_M_RETRY, /* what kept the sender from starting the service has changed (rg_retry.c) */
 	RG_M_SURVEY, /* which services run whole on the sender (rg_survey.c) */
 	RG_M_ELAPSED, /* by the sender's clock the pause of a service is over, or its run is stable (rg_pause.c) */
 	RG_M_CLAIMS, /* what the sender may have active by an earlier cluster.conf (rg_claims_report.c) */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A service that no node could start is tried again when a link comes back that was down during a failed start. Only the
- * node of that link knows, so it sends RG_M_RETRY. A start may itself take a link down and up: the pause between two such
- * retries doubles.
+ * A service that no node could start is tried again when a node gets a new chance: a link that was down during its start is
+ * back, its disk is free, or it has room at last. Only that node knows, so it sends RG_M_RETRY. A start may itself take a link
+ * down and up: the pause between two retries doubles.
  */
 #include "rg_report_priv.h"
 
@@ -20,13 +20,29 @@ void rg_retry_link_back(struct rg *rg, uint64_t down_ms)
 	}
 }
 
-static void send_retry(struct rg *rg, struct rg_svc *s)
+/* NULL: this node has none. */
+static const char *new_chance(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_retry *r = &s->local->retry;
+	enum rg_why_not fit;
+
+	if (r->attempts)
+		return "a link is back that was down when its start failed";
+	if (r->start_ms && !rg_disk_was_released(rg, s))
+		return NULL;
+	if (rg_rate(&rg->cluster, s, rg->self, &fit) == RG_ILLEGAL || fit != RG_FITS)
+		return NULL;
+	return r->start_ms ? "no other node has its disk any more" : "a node that has not tried it has room";
+}
+
+static void send_retry(struct rg *rg, struct rg_svc *s, const char *why)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
 	s->local->retry.not_before_ms = rg->now_ms + RG_RETRY_PAUSE_MS;
 	m.kind = RG_M_RETRY;
 	m.svc = s->name;
+	m.why = (char *)why;
 	rg_send(rg, &m);
 }
 
@@ -39,11 +55,13 @@ void rg_say_retry(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 		struct rg_retry *r = &s->local->retry;
+		const char *why;
 
 		if (s->want == RG_W_STOPPED || s->state == RG_DISABLED || s->state == RG_FAILED)
 			r->attempts = 0;
-		if (r->attempts && rg_failed_everywhere(s) && rg->now_ms >= r->not_before_ms)
-			send_retry(rg, s);
-		rg->retries_due = rg->retries_due || r->attempts;
+		why = rg_failed_everywhere(s) && rg->now_ms >= r->not_before_ms ? new_chance(rg, s) : NULL;
+		if (why)
+			send_retry(rg, s, why);
+		rg->retries_due = rg->retries_due || r->attempts || rg_failed_everywhere(s);
 	}
 }

@@ -75,6 +75,9 @@ def test_every_spelling_is_drawn_and_read_back():
     ("cluster\nround\n  then disable db mail\n", "story:3: disable: workloads must match"),
     ("cluster\nround\n  then edit set rm log_level\n", "story:3: 'set rm log_level' is no edit"),
     ("cluster outside=1\n", "story:1: outside must leave two nodes"),
+    ("cluster nodes=3\n", "story:1: quorum=two_node is for a pair"),
+    ("cluster token=-5\n", "story:1: token must be a number"),
+    ("cluster\nround\n  +nan crash n1\n", "story:3: expected one line"),
     ("# nothing\n", 'story:1: the line "cluster" is missing')])
 def test_a_wrong_story_is_refused_with_its_line(text, error):
     with pytest.raises(life_story.StoryError, match=error):

@@ -26,6 +26,8 @@ def load(path: str) -> list[KnownFault]:
         with open(path, "rb") as f:
             faults = [KnownFault(name, **entry) for name, entry in tomllib.load(f).items()]
         for fault in faults:
+            if not isinstance(fault.after, list):
+                raise TypeError("after of %s must be a list" % fault.name)
             for pattern in (fault.finding, *fault.after):
                 re.compile(pattern)
     except (OSError, TypeError, re.error, tomllib.TOMLDecodeError) as error:

@@ -49,6 +49,8 @@ class Shape:
     outside: int = 0  # the last nodes may run no service, and use the packages for themselves
 
     def __post_init__(self) -> None:
+        if self.quorum == "two_node" and self.nodes != 2:
+            raise ValueError("quorum=two_node is for a pair; add quorum=majority")
         if self.nodes - self.outside < 2:
             raise ValueError("outside must leave two nodes for the services")
         if self.replicated and (self.db != "native" or self.outside):
@@ -92,6 +94,8 @@ def parse_shape(words: list[str]) -> Shape:
     for name, _, text in (word.partition("=") for word in words):
         if name not in values:
             raise ValueError("a cluster has no setting %r, only %s" % (name, ", ".join(values)))
+        if isinstance(values[name], int) and not re.fullmatch("[0-9]{1,5}", text):
+            raise ValueError("%s must be a number from 0 to 99999, and %r is not" % (name, text))
         values[name] = type(values[name])(text)
         if name in CHOICES and values[name] not in CHOICES[name]:
             raise ValueError("%s must be one of %s" % (name, ", ".join(map(str, CHOICES[name]))))
@@ -109,7 +113,7 @@ def parse(text: str, source: str, check: Callable[[tuple[str, ...]], None]) -> S
                 shape = parse_shape(words)
             elif first == "round" and shape and not words:
                 rounds.append(())
-            elif (first == "then" or first.startswith("+")) and rounds and words:
+            elif (first == "then" or re.fullmatch(r"\+\d{1,3}(\.\d+)?", first)) and rounds and words:
                 check(tuple(words))
                 rounds[-1] += (Step(tuple(words), None if first == "then" else float(first)),)
             elif first:

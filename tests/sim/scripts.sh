@@ -12,7 +12,8 @@ fail()
 	bad=1
 }
 
-for seed in $(seq 1 47); do
+[ -n "${HAWSER_VM_ROUNDS:-}" ] && seeds=47 || seeds=16
+for seed in $(seq 1 "$seeds"); do
 	"$hasim" seed "$seed" --script -o "$dir/seed.sim" || fail "seed $seed cannot be written as a script"
 	one=$("$hasim" seed "$seed" --trace | sed '$d' | cksum)
 	two=$("$hasim" run "$dir/seed.sim" --trace | sed '$d' | cksum)

@@ -35,12 +35,12 @@ ended() {
 }
 
 for jobs in 1 2 5; do
-	"$hasim" explore --seeds 1..41 --jobs $jobs | sed 's/([0-9]* per second/(per second/; s/core steps ([0-9]*)/core steps/' >"$out/jobs$jobs"
+	"$hasim" explore --seeds 1..11 --jobs $jobs | sed 's/([0-9]* per second/(per second/; s/core steps ([0-9]*)/core steps/' >"$out/jobs$jobs"
 done
 verdict "one job and two say the same" cmp "$out/jobs1" "$out/jobs2"
 verdict "one job and five say the same" cmp "$out/jobs1" "$out/jobs5"
 
-"$hasim" explore --seeds 1..400 --jobs 2 >"$out/killed" &
+"$hasim" explore --seeds 1..40 --jobs 2 >"$out/killed" &
 pid=$!
 read -r first second <<<"$(workers_of $pid 2)"
 kill -KILL "$first"

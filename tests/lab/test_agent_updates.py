@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Updates of a running database under rgmanager: a mistyped device, and another name for its type."""
+"""Updates under rgmanager: a mistyped device, another name for a type, and a setting for a stop that has failed."""
 import os
 import pathlib
 import tempfile
@@ -52,3 +52,19 @@ def test_typo_stops_nothing_and_a_new_type_name_restarts_once(cluster):
     second, = servers()
     assert second != first and "/hawser-resources/postgresql:db" in sh(node, "cat /proc/%s/cgroup" % second)
     assert sh(node, "ls /run/hawser-resources | grep postgres") == "postgresql-db"
+
+
+def test_force_unmount_counts_for_a_failed_stop_and_a_new_ocf_has_its_plain_name():
+    service = ('<service name="s" autostart="0"><bind-mount name="b" source="/etc" mountpoint="/run/b">'
+               '<action name="stop" timeout="4"/></bind-mount><ocf name="old" type="Dummy"/></service>')
+    cluster = lab_cluster.make(1, lab_conf.cluster_conf(1, 1, service, token=10000))
+    with cluster.lab:
+        node = cluster.lab.nodes[0]
+        cluster.start()
+        sh(node, "mkdir -p /run/resource-agents")
+        wait_for(lambda: node.run("clusvcadm", "-e", "s", timeout=60).code == 0, "the start", timeout=90)
+        sh(node, "cd /run/b; sleep 600 >/dev/null 2>&1 &")
+        assert node.run("clusvcadm", "-d", "s", timeout=90).code
+        sh(node, "ccs_tool set service:s bind-mount:b force_unmount=True || :")
+        sh(node, "clusvcadm -d s; ccs_tool set service:s ocf:new type=Dummy; clusvcadm -e s")
+        assert sh(node, "cd /run/resource-agents; ls Dummy*").split() == ["Dummy-new.state", "Dummy-ocf-old.state"]

@@ -61,16 +61,24 @@ static bool unit_mounts(const char *link, const char *device, bool (*same)(const
 	return found;
 }
 
-bool preflight_mounts_at_boot(const char *device, bool (*same)(const char *a, const char *b))
+bool preflight_in_fstab(const char *device, bool only_auto, bool (*same)(const char *a, const char *b))
 {
 	FILE *f = setmntent("/etc/fstab", "re");
-	const char *link;
 	bool found = false;
 
 	for (const struct mntent *e; f && !found && (e = getmntent(f));)
-		found = (!hasmntopt(e, "noauto") || hasmntopt(e, "x-systemd.automount")) && same(device, e->mnt_fsname);
+		if (!only_auto || !hasmntopt(e, "noauto") || hasmntopt(e, "x-systemd.automount"))
+			found = same(device, e->mnt_fsname);
 	if (f)
 		endmntent(f);
+	return found;
+}
+
+bool preflight_mounts_at_boot(const char *device, bool (*same)(const char *a, const char *b))
+{
+	bool found = preflight_in_fstab(device, true, same);
+	const char *link;
+
 	for (size_t i = 0; !found && (link = enabled_link(i)); i++)
 		found = unit_mounts(link, device, same);
 	return found;

@@ -187,17 +187,38 @@ static bool is_same_device(const char *a, const char *b)
 	return !strcmp(a, b) || (number && number == device_number(b));
 }
 
-static enum rg_answer idle_device(const char *name)
+static bool is_mounted_on(const struct mount_entry *e, const char *folder)
+{
+	char path[PATH_MAX], real[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s", folder);
+	mount_path_tidy(path);
+	return !strcmp(path, e->dir) || (realpath(path, real) && !strcmp(real, e->dir));
+}
+
+/* folder may be NULL. */
+static enum rg_answer idle_device(const char *name, const char *folder, uint32_t *misplaced)
 {
 	dev_t number = device_number(name);
 
 	if (!number || (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
 		return RG_A_UNKNOWN;
-	/* The mounts of Btrfs have numbers of their own. */
-	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++)
-		if (e->dev == number || (!strcmp(e->type, "btrfs") && device_number(e->source) == number))
+	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++) {
+		/* The mounts of Btrfs have numbers of their own. */
+		if (e->dev != number && (strcmp(e->type, "btrfs") != 0 || device_number(e->source) != number))
+			continue;
+		*misplaced = folder && !is_mounted_on(e, folder);
+		if (!*misplaced)
 			return RG_A_ACTIVE;
-	return RG_A_PRESENT;
+	}
+	return *misplaced ? RG_A_ACTIVE : RG_A_PRESENT;
+}
+
+static enum rg_answer boot_unit(const char *name, const char *disk)
+{
+	bool starts = preflight_unit_is_enabled(name) && (!disk || preflight_in_fstab(disk, false, is_same_device));
+
+	return starts ? RG_A_AT_BOOT : RG_A_PRESENT;
 }
 
 static enum rg_answer ports(uint32_t *taken)
@@ -439,13 +460,13 @@ static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 	case RG_Q_PORTS:
 		return ports(digest);
 	case RG_Q_BOOT_UNIT:
-		return preflight_unit_is_enabled(arguments[0]) ? RG_A_AT_BOOT : RG_A_PRESENT;
+		return boot_unit(arguments[0], arguments[1]);
 	case RG_Q_BOOT_MOUNT:
 		return preflight_mounts_at_boot(arguments[0], is_same_device) ? RG_A_AT_BOOT : RG_A_PRESENT;
 	case RG_Q_IDLE_UNIT:
 		return idle_unit(arguments[0]);
 	case RG_Q_IDLE_DEVICE:
-		return idle_device(arguments[0]);
+		return idle_device(arguments[0], arguments[1], digest);
 	case RG_Q_IDLE_ADDRESS:
 		return idle_address();
 	case RG_Q_MOUNTPOINT:
@@ -480,7 +501,8 @@ static void answer_line(struct question *q)
 	arguments[n] = NULL;
 	if (n)
 		answer = answer_to((enum rg_question)q->line[0], &digest);
-	if (answer == RG_A_PORT_TAKEN || (answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY)))
+	if (answer == RG_A_PORT_TAKEN || (answer == RG_A_ACTIVE && digest) ||
+		(answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY)))
 		snprintf(q->answer, sizeof(q->answer), "%c%08x\n", answer, digest);
 	else
 		snprintf(q->answer, sizeof(q->answer), "%c\n", answer);

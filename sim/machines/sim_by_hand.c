@@ -109,6 +109,7 @@ void sim_preflight(struct sim_world *w, unsigned node, const struct clu_run *run
 		*next = '\0';
 		if (*line == RG_Q_MOUNTPOINT)
 			continue;
+		line[2 + strcspn(line + 2, "\t")] = '\0';
 		end->output[len++] = answer(w, node, line);
 		end->output[len++] = '\n';
 	}

@@ -63,6 +63,7 @@ ln -s 0123 "$tmp/run/systemd/units/invocation:app.service"
 expect 0 '^a\+$' unshare -m sh -c 'mount -n --bind "$0/run" /run && printf "S\tapp\nS\tother\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
 if mknod "$tmp/mounted" b "$(stat -c %Hd /proc)" "$(stat -c %Ld /proc)" 2>/dev/null && mknod "$tmp/idle" b 240 99; then
 	expect 0 '^a\+\?$' ask "D $tmp/"{mounted,idle,plain}
+	expect 0 '^aa00000001$' ask "D $tmp/mounted "{/proc/,/srv}
 fi
 
 # A reader is no obstacle to a mount, and a writer is. A folder with a mount on it is not looked at.
@@ -93,8 +94,9 @@ ln -s /dev/null "$wants/masked.service"
 printf '[Mount]\nWhat=/dev/c\n' >"$wants/c.mount"
 printf '/dev/a /a ext4 defaults 0 0\n/dev/b /b ext4 noauto 0 0\n' >"$tmp/etc/fstab"
 # shellcheck disable=SC2016
-expect 0 '^b\+\+b\+b$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc &&
-	printf "%s\t%s\n" B app B ap B masked F /dev/a F /dev/b F /dev/c | ./hawser-preflight | tr -d "\n"' "$tmp"
+expect 0 '^b\+\+b\+bb\+$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc &&
+	printf "%s\t%b\n" B app B ap B masked F /dev/a F /dev/b F /dev/c B "app\t/dev/b" B "app\t/dev/d" |
+	./hawser-preflight | tr -d "\n"' "$tmp"
 
 # It ends before its output outgrows what rgmanager keeps of it.
 mapfile -t many < <(yes 'f /' | head -n 3000)

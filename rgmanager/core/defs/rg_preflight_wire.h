@@ -23,11 +23,11 @@ enum rg_question {
 	RG_Q_UNIT = 's',
 	RG_Q_PORTS = 'p', /* the configuration file of a web server; the first that exists counts */
 	/* These get RG_A_AT_BOOT if the node starts the resource by itself. */
-	RG_Q_BOOT_UNIT = 'B',
+	RG_Q_BOOT_UNIT = 'B', /* with a device behind it: only if /etc/fstab names that */
 	RG_Q_BOOT_MOUNT = 'F', /* a device */
 	/* These get RG_A_ACTIVE if the resource is active on this node. */
 	RG_Q_IDLE_UNIT = 'S',
-	RG_Q_IDLE_DEVICE = 'D',
+	RG_Q_IDLE_DEVICE = 'D', /* and its mount point; "00000001" follows if it is mounted only in other places */
 	RG_Q_IDLE_ADDRESS = 'A', /* as RG_Q_ADDRESS */
 };
 

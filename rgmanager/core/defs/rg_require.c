@@ -259,6 +259,24 @@ static void require_ocf_files(const struct walk *w)
 	}
 }
 
+/* Debian's unit has RequiresMountsFor=, which mounts a disk of /etc/fstab in spite of noauto. */
+static void require_postgres_disabled(const struct walk *w)
+{
+	struct rg_inst *root = (struct rg_inst *)w->inst;
+
+	while (root->parent)
+		root = root->parent;
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
+		struct clu_buf arguments = CLU_BUF_INIT;
+
+		if (!i->device || !i->exclusive || strpbrk(i->device, "\t\n"))
+			continue;
+		clu_buf_printf(&arguments, "postgresql\t%s", i->device);
+		add(w, RG_Q_BOOT_UNIT, clu_buf_text(&arguments));
+		clu_buf_free(&arguments);
+	}
+}
+
 static void require_resource(const struct walk *w, const char *libexec)
 {
 	const struct rg_meta *m = w->inst->meta;
@@ -279,6 +297,8 @@ static void require_resource(const struct walk *w, const char *libexec)
 		require_guest(w);
 	else if (!strcmp(m->type, "lvs"))
 		require_router_file(w);
+	else if (is_among(m->type, POSTGRES))
+		require_postgres_disabled(w);
 }
 
 void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const char *libexec)
@@ -325,6 +345,7 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 {
 	const struct walk *w = ctx;
 	const char *device = clu_res_device(&r->res), *value = device ? device : clu_res_address(&r->res);
+	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
 	struct clu_buf argument = CLU_BUF_INIT;
 	struct rg_requirement *q;
 
@@ -332,6 +353,8 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 		clu_res_is_read_only(&r->res) || (device && !w->may_run && is_local_name(device)))
 		return false;
 	clu_buf_printf(&argument, "%s%s", device ? "" : "address=", value);
+	if (folder && !strpbrk(folder, "\t\n"))
+		clu_buf_printf(&argument, "\t%s", folder);
 	q = add(w, device ? RG_Q_IDLE_DEVICE : RG_Q_IDLE_ADDRESS, clu_buf_text(&argument));
 	if (q) {
 		snprintf(q->subject, sizeof(q->subject), "the %s %.120s", noun_of(q->question), value);

@@ -72,7 +72,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	bool is_fault;
 
 	if (q->answer == RG_A_ACTIVE) {
-		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE };
+		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == RG_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
 		/* A start here does not end what an operator had begun. Only a check that finds nothing does. */

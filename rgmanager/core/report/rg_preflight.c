@@ -255,7 +255,7 @@ static void take_answers(struct rg_preflight *p, const char *output)
 		size_t len = strcspn(output, "\n");
 
 		/* A library may have printed a warning in between. */
-		if (len == 1 || (len == 9 && (*output == RG_A_PRESENT || *output == RG_A_PORT_TAKEN))) {
+		if (len == 1 || (len == 9 && (*output == RG_A_PRESENT || *output == RG_A_PORT_TAKEN || *output == RG_A_ACTIVE))) {
 			struct rg_requirement *q = &p->run.list[p->answered++];
 
 			q->answer = (enum rg_answer)output[0];

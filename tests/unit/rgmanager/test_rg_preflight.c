@@ -13,6 +13,7 @@
 #include "rg_world.h"
 
 #define DB "service:db"
+#define MISPLACED "D\t/dev/sdb\t/srv" /* the disk is mounted, but not there */
 #define WITH_DISK(attrs) "<service name='db' domain='d' " attrs "><fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>"
 
 static void enable(struct world *w, unsigned node)
@@ -31,8 +32,12 @@ static void end(struct world *w, unsigned node, struct clu_child_end how)
 	w_run(w);
 }
 
-static const char *fault_of(char question)
+static const char *fault_of(const char *line)
 {
+	char question = *line;
+
+	if (!strcmp(line, MISPLACED))
+		return "a00000001\n";
 	if (question == 'A' || question == 'D')
 		return "a\n";
 	if (question == 'F')
@@ -43,7 +48,7 @@ static const char *fault_of(char question)
 /* missing: the line of the question that fails; NULL: none does. */
 static void answer(struct world *w, unsigned node, const char *missing)
 {
-	const char *fault = missing ? fault_of(*missing) : NULL;
+	const char *fault = missing ? fault_of(missing) : NULL;
 	struct clu_buf out = CLU_BUF_INIT;
 
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
@@ -313,6 +318,19 @@ static void a_failover_knows_of_a_mount_from_the_kernels_event(void **state)
 	w_free(w);
 }
 
+static void a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, MISPLACED);
+
+	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 0);
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	w_expect(w, DB, RG_RECOVERING, 0);
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_working_service_is_not_stopped_for_a_node_that_would_fail(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
@@ -439,6 +457,7 @@ int main(void)
 		cmocka_unit_test(a_start_waits_for_fresh_answers_and_for_a_disk_that_is_mounted_by_hand),
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
 		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
+		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),
 		cmocka_unit_test(a_working_service_is_not_stopped_for_a_node_that_would_fail),
 		cmocka_unit_test(a_failed_start_counts_until_one_succeeds_there),
 		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),

@@ -334,11 +334,14 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	rg_plan_free(&order);
 }
 
-/* The kernel's name of a disk, and its path, mean another disk on a node that is not attached to the shared one. */
+/* A node that is not attached to the shared disk may have its own /dev/sdb, vg0/data or LABEL=data. 36 begins a WWID. */
 static bool is_local_name(const char *device)
 {
-	return !strncmp(device, "/dev/", strlen("/dev/")) &&
-	       (!strchr(device + strlen("/dev/"), '/') || strstr(device, "/by-path/"));
+	if (strstr(device, "uuid") || strstr(device, "UUID=") || strstr(device, "/mapper/36"))
+		return false;
+	if (strstr(device, "/by-id/"))
+		return strstr(device, "-name-");
+	return *device != '/' || !strncmp(device, "/dev/", strlen("/dev/"));
 }
 
 static bool require_idle(void *ctx, const struct rg_resource *r)

@@ -39,13 +39,20 @@ void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_op *op = &s->local->op;
 	struct rg_plan stops = op->plan;
+	bool only_volumes;
 
 	if (op->kind != RG_OP_STOP || !rg->opt.preflight || rg_may_hold_tree(s->local))
 		return;
-	op->plan = (struct rg_plan){ 0 };
+	/* udev activates arrays and volume groups on every attached node, and no check reports those. */
+	only_volumes = !stops.n && s->local->tree && rg_is_outsider(rg, s) && rg_belongs_on(&rg->cluster, s, rg->self);
+	if (only_volumes)
+		rg_plan_stop(&stops, s->local->tree);
+	op->plan = (struct rg_plan){ .error = stops.error };
 	for (unsigned k = 0; k < stops.n; k++) {
 		struct rg_inst *i = stops.steps[k].inst;
 
+		if (only_volumes && !(i->exclusive && i->type->kind == CLU_RES_VOLUME))
+			continue;
 		if (has_trusted_probe(i))
 			rg_plan_add(&op->plan, i, RG_STEP_CHECK, rg_check_action(i));
 		rg_plan_add(&op->plan, i, RG_STEP_STOP, NULL);

@@ -146,7 +146,7 @@ static const struct {
 		"and syncdaemon, and does not start without a link." },
 	{ "/cluster/cman[@two_node='1'][not(@wait_for_all)]",
 		"A node that starts without its peer now waits a minute before it believes that the peer is off. It waits on "
-		"while an address of the peer or of a service answers. Where a switch answers ARP for them, run fence_node PEER." },
+		"while an address of the peer or of a service answers. Behind a proxy for ARP, run fence_node PEER." },
 	{ "/cluster[qdevice[not(@algorithm='lms')]]/fencedevices/fencedevice[@agent='fence_watchdog']",
 		"A watchdog method now counts beside a qdevice. A node that has one starts no service before its watchdog is "
 		"armed, and resets itself without quorum. Keep all nodes running until the last one is upgraded." },

@@ -74,7 +74,7 @@ static void each_state_has_its_problems(void **state)
 		{ "{" REPLICA("'in_sync':true") "}", "" },
 		{ "{" REPLICA("'in_sync':false,'why':'lags'") "}", "The standby of web on n2 is out of sync" },
 		{ "{" REPLICA("'in_sync':true,'error':'a'") "}", "The agent of web fails on n2" },
-		{ "{" REPLICA("'in_sync':true,'warning':'a'") "}", "web on n2 needs attention" },
+		{ "{" REPLICA("'in_sync':true,'warning':'a'") "}", "The copy of web on n2 needs attention" },
 		{ "{'daemons':{'fenced':'down'}}", "fenced does not run on n1" },
 		{ "{'daemons':{'rgmanager':'silent'}," SERVICE("'state_name':'failed'") "}", "rgmanager does not answer on n1" },
 		{ "{'peers':[{'name':'n2','daemons':{'ccsd':'silent'}}]}", "ccsd does not answer on n2" },

@@ -7,7 +7,7 @@ libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf
 	$(GROUP_SOURCES) lib/core/clu_conf.h lib/core/clu_conf.c lib/core/clu_conf_explain.h lib/core/clu_conf_explain.c lib/core/clu_conf_where.c lib/core/clu_conf_scan.h lib/core/clu_conf_scan.c \
 	lib/core/clu_opt.h lib/core/clu_opt.c lib/core/clu_cell.h lib/core/clu_cell.c lib/core/clu_import.h lib/core/clu_conf_name.h lib/core/clu_conf_name.c
 libclucore_la_SOURCES += lib/core/clu_mix.h lib/core/clu_search.h lib/core/clu_secret.h lib/core/clu_secret.c
-libclucore_la_SOURCES += lib/core/clu_track.h lib/core/clu_track.c
+libclucore_la_SOURCES += lib/core/clu_track.h lib/core/clu_track.c lib/core/clu_track_conf.h lib/core/clu_track_conf.c
 libclucore_la_SOURCES += lib/core/clu_votes.h lib/core/clu_votes.c lib/core/clu_state_file.h
 libclucore_la_SOURCES += lib/core/clu_resource.h lib/core/clu_resource.c lib/core/clu_resource_types.c \
 	lib/core/clu_resource_order.h lib/core/clu_resource_order.c

@@ -56,6 +56,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
 	rgmanager/core/report/rg_fitness.c \
 	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
+	rgmanager/core/report/rg_track.h rgmanager/core/report/rg_track.c rgmanager/core/defs/rg_router_report.h \
 	rgmanager/core/report/rg_report_priv.h rgmanager/core/report/rg_resources.c rgmanager/core/report/rg_retry.c \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \
 	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
@@ -137,7 +138,7 @@ sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
 	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c \
-	rgmanager/daemon/rg_standby.h rgmanager/daemon/rg_standby.c \
+	rgmanager/daemon/rg_standby.h rgmanager/daemon/rg_standby.c rgmanager/daemon/rg_track_inputs.h rgmanager/daemon/rg_track_inputs.c \
 	rgmanager/daemon/rg_takeover.h rgmanager/daemon/rg_takeover.c \
 	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c \
 	rgmanager/daemon/rg_mounts.h rgmanager/daemon/rg_mounts.c \

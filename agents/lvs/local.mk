@@ -14,7 +14,6 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/core/lvs_weight.h agents/lvs/core/nanny_core.c agents/lvs/core/nanny_core.h agents/lvs/config/fos_conf.c \
 	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c \
 	agents/lvs/core/pulse_fitness.c agents/lvs/core/pulse_fitness.h agents/lvs/core/pulse_survey.c agents/lvs/core/pulse_survey.h \
-	agents/lvs/core/lvs_yield.c agents/lvs/core/lvs_yield.h \
 	agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
@@ -55,7 +54,7 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/daemon/lvsd_peers.h agents/lvs/daemon/lvsd_priv.h agents/lvs/daemon/lvsd_reload.c \
 	agents/lvs/daemon/lvsd_report.c agents/lvs/daemon/lvsd_report.h agents/lvs/daemon/lvsd_requests.c \
 	agents/lvs/daemon/lvsd_server.c agents/lvs/daemon/lvsd_shell.c agents/lvs/daemon/lvsd_standby.c agents/lvs/daemon/lvsd_watch.c \
-	agents/lvs/daemon/lvsd_fitness.c agents/lvs/daemon/lvsd_notify.c agents/lvs/daemon/lvsd_notify.h $(LVS_SURVEY) \
+	agents/lvs/daemon/lvsd_survey.c agents/lvs/daemon/lvsd_notify.c agents/lvs/daemon/lvsd_notify.h $(LVS_SURVEY) \
 	agents/lvs/daemon/lvsd_takeover.c agents/lvs/daemon/lvsd_takeover.h \
 	agents/lvs/directors/lvs_conntrack.c agents/lvs/directors/lvs_conntrack.h agents/lvs/directors/lvs_director.c \
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \

@@ -9,6 +9,7 @@
 #include "ccsd_refs_priv.h"
 #include "clu_core.h"
 #include "clu_instances.h"
+#include "clu_track_conf.h"
 
 #define SERVICE_NAME_BYTES 63	/* TYPE:NAME, as rgmanager and clustat hold it */
 #define DOMAIN_NAME_BYTES 63
@@ -330,10 +331,21 @@ static void check_unused(struct ccsd_refs *r, const struct ccsd_elem *grammar)
 
 /* ---- services ---- */
 
+static void check_track(struct ccsd_refs *r, const struct clu_node *n)
+{
+	struct clu_track_spec spec;
+	const char *fault = clu_track_read(n, &spec);
+
+	if (fault)
+		ccsd_found(r->f, CCSD_ERROR, "bad-value", n, NULL, "<track> \"%.80s\": %s; correct or remove it", ccsd_text(n, "name"), fault);
+}
+
 static void check_nesting(struct ccsd_refs *r, const struct clu_node *parent, unsigned level)
 {
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL))
-		if (level <= MAX_NESTING)
+		if (!strcmp(clu_node_name(n), "track"))
+			check_track(r, n);
+		else if (level <= MAX_NESTING)
 			check_nesting(r, n, level + 1);
 		else if (strcmp(clu_node_name(n), "action") != 0)
 			ccsd_found(r->f, r->refuse, "limit", n, NULL, "<%.60s> is nested too deep: rgmanager reads at most %d levels below a "

@@ -31,6 +31,7 @@
 static const struct clu_res_type elements[] = {
 	{ "service", CLU_RES_SERVICE, .traits = CLU_RES_TOP },
 	{ "action", .kind = CLU_RES_OTHER },
+	{ "track", .kind = CLU_RES_OTHER },
 	{ "script", CLU_RES_SCRIPT, CLU_RES_ANY_PROCESSES, IS("script", "file"), NEEDS("file") },
 	{ "ip", CLU_RES_ADDRESS, EXCLUSIVE, IS("ip", "address"), .live = "monitor_link link_grace sleeptime duplicate_wait" },
 	{ "fs", CLU_RES_MOUNT, EXCLUSIVE, IS("fs", "device"), MOUNT },

@@ -9,6 +9,7 @@
 #include "rg_duties.h"
 #include "rg_preflight.h"
 #include "rg_request.h"
+#include "rg_track.h"
 
 struct rg *rg_new(const struct rg_options *opt)
 {
@@ -47,6 +48,7 @@ struct rg *rg_free(struct rg *rg)
 	clu_buf_free(&rg->decisions.on_disk);
 	free(rg->applied);
 	rg_sync_file_free(rg);
+	rg_tracks_free(rg);
 	rg_events_free(rg);
 	rg_preflight_free(rg);
 	rg_losses_free(rg);
@@ -188,7 +190,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg_on_client_gone(rg, ev->u.client);
 		break;
 	case CLU_EV_CHILD:
-		if (!rg_probe_ended(rg, &ev->u.child) && !rg_preflight_ended(rg, &ev->u.child))
+		if (!rg_tracks_on_child(rg, &ev->u.child) && !rg_probe_ended(rg, &ev->u.child) &&
+			!rg_preflight_ended(rg, &ev->u.child))
 			rg_on_child(rg, &ev->u.child);
 		break;
 	case CLU_EV_CONFIG:
@@ -209,6 +212,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
+		if (rg_tracks_on_device(rg, &ev->u.device))
+			break;
 		if (ev->u.device.what == RG_DEVICE_CHANGED)
 			rg_preflight_soon(rg);
 		else if (ev->u.device.what == RG_DEVICE_LINK_BACK)

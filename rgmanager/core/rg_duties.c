@@ -4,6 +4,7 @@
 #include "clu_advice.h"
 #include "rg_preflight.h"
 #include "rg_request.h"
+#include "rg_track.h"
 
 static void exit_without_corosync(struct rg *rg)
 {
@@ -131,6 +132,7 @@ static const struct duty {
 	{ rg_left_act, rg_left_deadline, reset_left },
 	{ rg_say_quorum, NULL, reset_quorum },
 	{ rg_say_fenced, NULL, reset_fenced },
+	{ rg_tracks_act, rg_tracks_deadline, NULL },
 	{ rg_probes_act, rg_probes_deadline, rg_probes_resend },
 	{ rg_say_claims, NULL, NULL },
 	{ rg_preflight_act, rg_preflight_deadline, reset_preflight },

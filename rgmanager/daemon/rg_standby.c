@@ -108,7 +108,7 @@ static void supervise(struct rg_standby *s, struct router *r)
 {
 	const char *const argv[] = { HAWSER_SBIN_DIR "/lvsd", "--standby", "--name", r->name, "--director", r->director, NULL };
 
-	if (runs(r, "monitor") && (runs(r, "pid") || runs(r, "standby")))
+	if (runs(r, "survey") && (runs(r, "pid") || runs(r, "standby")))
 		r->missing_ticks = 0;
 	else if (++r->missing_ticks % RETRY_TICKS == GRACE_TICKS)
 		clu_children_run(s->children,

@@ -22,6 +22,7 @@
 #include "rg_pids.h"
 #include "rg_procs.h"
 #include "rg_standby.h"
+#include "rg_track_inputs.h"
 #include "rg_takeover.h"
 
 static struct rg_options options;
@@ -31,6 +32,7 @@ static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
 static struct rg_procs *procs;
 static struct rg_standby *standby;
+static struct rg_track_inputs *track_inputs;
 static struct clu_buf left_path, left, decisions_path, decisions, history_path, history, fault, cgroup_root;
 static struct clu_buf sync_path, sync_records;
 
@@ -284,6 +286,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 		addresses = rg_addresses_new(s, loop);
 		rg_mounts_open(s, loop);
 		standby = rg_standby_new(loop);
+		track_inputs = rg_track_inputs_new(s, loop);
 	}
 	return pids;
 }
@@ -292,6 +295,8 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 {
 	if (what == RG_DEVICE_WATCH)
 		rg_pids_ops.act(pids, what, id, data, len);
+	else if (what == RG_DEVICE_SURVEY)
+		rg_track_inputs_enable(track_inputs, id);
 	else if (what == RG_DEVICE_DOCUMENT)
 		rg_definitions_dir_use(data, len);
 	else if (what == RG_DEVICE_DEFINED)
@@ -304,6 +309,7 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 
 static void device_close(void *pids)
 {
+	rg_track_inputs_free(track_inputs);
 	rg_standby_free(standby);
 	rg_addresses_free(addresses);
 	rg_mounts_close();

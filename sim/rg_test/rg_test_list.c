@@ -74,7 +74,7 @@ static void add_below(struct list *l, const struct rg_rm *rm, const struct rg_re
 {
 	add(l, rm, reg, x, true);
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < RG_MAX_DEPTH; c = clu_node_next(c, NULL))
-		if (strcmp(clu_node_name(c), "action") != 0)
+		if (strcmp(clu_node_name(c), "action") != 0 && strcmp(clu_node_name(c), "track") != 0)
 			add_below(l, rm, reg, c, depth + 1);
 }
 

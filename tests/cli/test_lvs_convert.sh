@@ -41,6 +41,9 @@ diff -u "$file.expected" "$work/got" || failed=1
 	echo '</cluster>'
 } >"$work/cluster.conf"
 HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" >"$work/out" 2>&1 || { cat "$work/out"; failed=1; }
+sed -i 's|</service>|<track name="both" program="true" link="eth0"/>&|' "$work/cluster.conf"
+HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" 2>&1 | grep -q 'either program or link' ||
+	{ echo "FAIL: a track with a program and a link is accepted"; failed=1; }
 
 # Each router learns its address from the other's file. The lines end with CR.
 for n in 1 2; do

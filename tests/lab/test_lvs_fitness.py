@@ -7,10 +7,12 @@ import pytest
 from hawserlab import lab_cluster, lab_conf, wait_for
 from hawserlab.lab_net import INSIDE, PUBLIC
 
-pytestmark = [pytest.mark.needs("lvsd", "rgmanager"),
-              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")]
+pytestmark = pytest.mark.needs("lvsd", "rgmanager")
+release_tier = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 
-SERVICE = """<service name="lvs" domain="routers" recovery="disable"><lvs name="front">
+SERVICE = """<service name="lvs" domain="routers" recovery="disable">
+<track name="proxy" program="test ! -e /run/dead" interval="1"/><track name="uplink" link="eth0"/>
+<lvs name="front" active_cmd="touch /run/active" inactive_cmd="rm -f /run/active">
 <router nat_router="10.77.3.254 eth3:1" syncdaemon="1" syncd_iface="eth1" floating_address="10.77.0.201/24 eth0"
  fitness_program="test ! -e /run/unfit" fitness_interval="1"/>
 <virtual name="web" address="10.77.0.200 eth0:1" scheduler="rr" interval="1" timeout="2" reentry="3600">
@@ -37,7 +39,7 @@ def pair_that_gets_a_router():
 
 def roles(cluster):
     router = cluster.lab.node(cluster.wait_service().owner)
-    wait_for(lambda: '"fitness"' in lvsd(router, "--status", "--json"), "the other node's fitness")
+    wait_for(lambda: '"fitness"' in lvsd(router, "--status", "--json"), "rgmanager to take the reports")
     return router, [node for node in cluster.lab.nodes if node is not router][0]
 
 
@@ -64,6 +66,24 @@ def test_router_added_to_a_service_has_its_standby(cluster):
     assert all("web1" in answer.text for answer in cluster.lab.clients[0].ask(lab_conf.URL, 4))
 
 
+def test_unfit_standby_is_a_problem_and_gets_the_router_only_when_it_is_fitter(cluster):
+    def problems():
+        return router.run("clustat", "--problems").out
+
+    router, other = roles(cluster)
+    other.run("touch", "/run/dead", check=True)
+    wait_for(lambda: "track proxy fails" in problems(), problems, every=1)
+    router.run("touch", "/run/unfit", check=True)
+    wait_for(lambda: "fitness_program fails" in problems(), problems, every=1)
+    assert cluster.wait_service().owner == router.name
+    other.run("rm", "/run/dead", check=True)
+    serves(cluster, other)
+    assert [node.run("test", "-e", "/run/active").code for node in (router, other)] == [1, 0]
+    router.run("rm", "/run/unfit", check=True)
+    wait_for(lambda: " fails" not in problems(), problems, every=1)
+
+
+@release_tier
 def test_killed_standby_processes_return(cluster):
     _, other = roles(cluster)
 
@@ -77,6 +97,7 @@ def test_killed_standby_processes_return(cluster):
     wait_for(lambda: not other.run("pgrep", "-f", "lvsd --st.*old").out, "those of the removed router to end")
 
 
+@release_tier
 @pytest.mark.parametrize("network", [PUBLIC, INSIDE])
 def test_dead_switch_port_moves_the_router(cluster, network):
     router, other = roles(cluster)
@@ -90,6 +111,7 @@ def test_dead_switch_port_moves_the_router(cluster, network):
         cluster.lab.switch.nft("delete table bridge dead\n")
 
 
+@release_tier
 def test_router_stays_unless_the_other_node_is_fitter_and_may_run_it(cluster):
     router, other = roles(cluster)
     for node in (other, router):
@@ -103,6 +125,7 @@ def test_router_stays_unless_the_other_node_is_fitter_and_may_run_it(cluster):
     router.run("rm", "/run/unfit", check=True)
 
 
+@release_tier
 def test_switch_that_takes_both_links_stops_nothing(cluster):
     router, other = roles(cluster)
     cluster.lab.switch.batch(["link set %sr%d down" % (node.name, INSIDE) for node in (router, other)])
@@ -111,6 +134,7 @@ def test_switch_that_takes_both_links_stops_nothing(cluster):
     serves(cluster, other)
 
 
+@release_tier
 def test_faulty_file_of_a_standby_is_a_problem(cluster):
     good = lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample")
     router, standby = roles(cluster)

@@ -21,29 +21,9 @@ static const struct clu_node *following(const struct clu_node *n)
 	return next;
 }
 
-/* attribute: "name" or "ref". */
-static bool is_router(const struct clu_node *n, const char *attribute, const char *name)
+static bool is_router(const struct clu_node *n, const char *name)
 {
-	return !strcmp(clu_node_name(n), "lvs") && clu_node_attr(n, attribute) && !strcmp(clu_node_attr(n, attribute), name);
-}
-
-bool lvs_cluster_service(const struct clu_conf *cluster, const char *name, struct clu_buf *ret)
-{
-	const struct clu_node *rm = clu_node_child(clu_conf_root(cluster), "rm");
-
-	for (const struct clu_node *n = rm; n; n = following(n)) {
-		const struct clu_node *top = is_router(n, "name", name) || is_router(n, "ref", name) ? n : NULL;
-		const char *service;
-
-		while (top && clu_node_parent(top) != rm)
-			top = clu_node_parent(top);
-		service = top ? clu_node_attr(top, clu_node_attr(top, "ref") ? "ref" : "name") : NULL;
-		if (service) {
-			clu_buf_printf(ret, "%s:%s", clu_node_name(top), service);
-			return true;
-		}
-	}
-	return false;
+	return !strcmp(clu_node_name(n), "lvs") && clu_node_attr(n, "name") && !strcmp(clu_node_attr(n, "name"), name);
 }
 
 static int load_resource(const struct clu_node *n, const char *default_file, struct lvs_conf **ret, struct clu_buf *errs,
@@ -79,7 +59,7 @@ int lvs_cluster_load(const char *name, const char *default_file, struct lvs_conf
 	if (r < 0)
 		return r;
 	n = clu_conf_root(cluster);
-	while (n && !is_router(n, "name", name))
+	while (n && !is_router(n, name))
 		n = following(n);
 	r = n ? load_resource(n, default_file, ret, errs, warns) : 0;
 	clu_conf_unref(cluster);

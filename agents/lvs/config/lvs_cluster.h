@@ -14,6 +14,5 @@ int lvs_cluster_load(const char *name, const char *default_file, struct lvs_conf
 
 /* Appends the name of the service that has this resource, such as "service:web". False: none has it. */
 struct clu_conf;
-bool lvs_cluster_service(const struct clu_conf *cluster, const char *name, struct clu_buf *ret);
 
 #endif

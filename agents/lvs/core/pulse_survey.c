@@ -105,6 +105,7 @@ void pulse_survey_init(struct pulse_survey *s, const struct lvs_conf *conf, cons
 	for (unsigned i = 0; i < conf->n_plain; i++)
 		(void)add_public(s, conf->plain[i].dev);
 	s->plan = s->n_hosts ? s->plan & ~PULSE_PLAN_NO_SERVERS : s->plan | PULSE_PLAN_NO_SERVERS;
+	s->networks[0].is_inhabited = partner->family != AF_UNSPEC;
 	if (partner->family != AF_UNSPEC)
 		s->hosts[s->n_hosts++] = (struct pulse_host){ .addr = *partner, .kind = PULSE_HOST_PARTNER };
 	s->plan |= 1;
@@ -160,7 +161,7 @@ void pulse_survey_answered(struct pulse_survey *s, unsigned network, const struc
 	for (struct pulse_host *h = s->hosts; h < s->hosts + s->n_hosts; h++) {
 		if (h->network != network || lvs_addr_cmp(&h->addr, addr))
 			continue;
-		h->answered = true;
+		h->answered = s->networks[network].is_inhabited = true;
 		h->missed = s->networks[network].missed = 0;
 		memcpy(h->mac, mac, PULSE_MAC_LEN);
 	}
@@ -186,7 +187,7 @@ struct pulse_findings pulse_survey_round(struct pulse_survey *s, const char *no_
 	}
 	for (unsigned i = 0; i < s->n_networks; i++) {
 		struct pulse_network *n = &s->networks[i];
-		bool judged = n->is_public && (n->has_heartbeat || count_hosts(s, i, PULSE_HOST_GATEWAY));
+		bool judged = n->is_public && ((n->has_heartbeat && n->is_inhabited) || count_hosts(s, i, PULSE_HOST_GATEWAY));
 
 		n->missed = n->no_arp ? 0 : n->missed + 1;
 		n->witness_rounds -= n->witness_rounds > 0;

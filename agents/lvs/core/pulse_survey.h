@@ -26,6 +26,7 @@ struct pulse_network {
 	char dev[LVS_DEV_MAX];
 	bool is_public, has_heartbeat;
 	bool no_carrier, no_arp; /* set by the caller before each round */
+	bool is_inhabited; /* the partner is on it, or a host has answered */
 	unsigned missed; /* rounds since any host answered */
 	unsigned witness_rounds; /* left until it is forgotten that a host other than the partner has answered */
 };

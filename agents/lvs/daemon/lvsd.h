@@ -58,9 +58,9 @@ int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here,
 /* Ends the standby process. Whether one ran. */
 bool lvsd_standby_end(const char *name);
 
-/* Under rgmanager: starts the process that compares this node's fitness with that of the others, unless one runs. */
+/* Under rgmanager: starts the process that reports this node's fitness, unless one runs. */
 int lvsd_fitness_start(const char *name, struct clu_buf *why);
-/* Does that process hear another node, so that it can judge a lost link? Appends what it finds wrong with this node. */
+/* Does rgmanager take its reports, and so judge a lost link? Appends what it finds wrong with this node. */
 bool lvsd_fitness_is_judged(const char *name, struct clu_buf *ret_fault);
 /* Has that process heard the router serve on another node within LVSD_HANDOVER_MS? */
 bool lvsd_fitness_saw_router(const char *name);

@@ -88,7 +88,7 @@ static const struct clu_usage help = {
 			"have the running daemon tell the neighbours again where its addresses are" },
 		{ OPT_STANDBY, false, "standby", "",
 			"with syncdaemon = 1: receive connections and server states from the router that serves;\n"
-			"under rgmanager also compare this node's fitness with that of the others" },
+			"under rgmanager also report this node's fitness" },
 		{ OPT_STOP, false, "stop", "", "end the daemon, wait for its end, and clean up after one that was killed" },
 		{ 'h', true, "help", "", "this text" },
 		{ 'V', true, "version", "", "version" },

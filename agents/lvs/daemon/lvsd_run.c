@@ -29,7 +29,7 @@ int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX])
 	static const char *const ends[] = { [LVSD_PID] = "pid", [LVSD_STATE] = "state", [LVSD_SOCKET] = "sock",
 		[LVSD_WATCH] = "link", [LVSD_STANDBY] = "standby", [LVSD_SERVERS] = "servers", [LVSD_CONNECTIONS] = "connections",
 		[LVSD_MONITOR] = "monitor", [LVSD_FITNESS] = "fitness", [LVSD_WAKE] = "wake", [LVSD_REQUEST] = "request",
-		[LVSD_SEEN] = "seen" };
+		[LVSD_SEEN] = "seen", [LVSD_SURVEY] = "survey" };
 	int n = snprintf(ret, PATH_MAX, "%s/lvsd-%s.%s", clu_path(CLU_PATH_RUN), name, ends[which]);
 
 	return n < 0 || n >= PATH_MAX ? -ENAMETOOLONG : 0;

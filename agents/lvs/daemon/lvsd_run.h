@@ -16,7 +16,7 @@
 #define LVSD_STOP_MS 10000	/* an lvsd that does not end on SIGTERM within this is killed */
 
 enum lvsd_file { LVSD_PID, LVSD_STATE, LVSD_SOCKET, LVSD_WATCH, LVSD_STANDBY, LVSD_SERVERS, LVSD_CONNECTIONS,
-	LVSD_MONITOR, LVSD_FITNESS, LVSD_WAKE, LVSD_REQUEST, LVSD_SEEN };
+	LVSD_MONITOR, LVSD_FITNESS, LVSD_WAKE, LVSD_REQUEST, LVSD_SEEN, LVSD_SURVEY };
 
 /* RUN/lvsd-NAME.pid and so on. 0 or -ENAMETOOLONG. */
 int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX]);

@@ -4,7 +4,7 @@
  *
  * rgmanager checks a resource at once when a process ends that its agent has named. The sentinel "lvs-link" is that process:
  * it lives while lvsd lives and has its links. So a lost link moves the service, and a router without a cluster, or a frozen
- * one, goes on when the link returns. While the fitness of other nodes is known, lvsd_fitness.c judges a lost link instead.
+ * one, goes on when the link returns. While rgmanager takes the reports of lvsd_survey.c, it judges a lost link by those.
  */
 #include "config.h"
 

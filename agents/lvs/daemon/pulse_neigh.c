@@ -49,7 +49,6 @@ struct pulse_neigh {
 	struct ifaddrs *all; /* of this round */
 	struct lvs_float floats[LVSD_MAX_FLOATS];
 	unsigned n_floats;
-	unsigned next_known; /* index into the survey's hosts */
 	bool routes_due;
 };
 
@@ -219,6 +218,8 @@ static void ask_by_arp(const struct pulse_neigh *n, const struct pulse_host *h, 
 	struct sockaddr_ll to = { AF_PACKET, htons(ETH_P_ARP), link->sll_ifindex, .sll_halen = PULSE_MAC_LEN };
 	struct ether_arp m = { .ea_hdr = { htons(ARPHRD_ETHER), htons(ETH_P_IP), PULSE_MAC_LEN, 4, htons(ARPOP_REQUEST) } };
 	struct lvs_addr from = address_beside(n, h->network, &h->addr);
+	/* No client speaks to a standby. In a cluster it learns whom to ask from the broadcasts of the other nodes. */
+	bool shares = n->in_cluster && h->kind == PULSE_HOST_NEIGHBOUR && n->survey.rounds % NEIGHBOUR_ROUNDS == 0;
 
 	if (from.family == AF_UNSPEC)
 		from = n->own;
@@ -227,7 +228,7 @@ static void ask_by_arp(const struct pulse_neigh *n, const struct pulse_host *h, 
 	memcpy(m.arp_sha, link->sll_addr, PULSE_MAC_LEN);
 	memcpy(m.arp_spa, from.a, 4);
 	memcpy(m.arp_tpa, h->addr.a, 4);
-	if (h->answered && h->missed == 1)
+	if (h->answered && h->missed == 1 && !shares)
 		memcpy(to.sll_addr, h->mac, PULSE_MAC_LEN);
 	else
 		memset(to.sll_addr, 0xff, PULSE_MAC_LEN);
@@ -245,6 +246,25 @@ static void ask_by_nd(const struct pulse_neigh *n, const struct pulse_host *h, c
 	memcpy(&m.head.nd_na_target, h->addr.a, 16);
 	memcpy(m.mac, link->sll_addr, PULSE_MAC_LEN);
 	(void)sendto(n->nd, &m, sizeof(m), 0, (struct sockaddr *)&to, sizeof(to));
+}
+
+/* A standby of a cluster thus learns that the router serves, and the router learns of the standby. */
+static void ask_router(const struct pulse_neigh *n)
+{
+	const struct lvs_addr *floating = floating_on(n, 0);
+
+	if (floating && ethernet(n, 0) && !lvsd_file_exists(n->name, LVSD_STATE))
+		(floating->family == AF_INET ? ask_by_arp : ask_by_nd)(n, &(struct pulse_host){ .addr = *floating },
+			ethernet(n, 0));
+}
+
+static void take_answer(struct pulse_neigh *n, int ifindex, const struct lvs_addr *a, const uint8_t mac[PULSE_MAC_LEN])
+{
+	pulse_survey_answered(&n->survey, network_at(n, ifindex), a, mac);
+	if (n->in_cluster && is_floating(n, a)) {
+		pulse_neigh_saw_router(n);
+		(void)lvsd_file_write(n->name, LVSD_SEEN, &(struct clu_buf)CLU_BUF_INIT); /* else a takeover is slower */
+	}
 }
 
 static int32_t on_arp(int32_t fd, int32_t revents, void *data)
@@ -267,9 +287,11 @@ static int32_t on_arp(int32_t fd, int32_t revents, void *data)
 		take_beacon(n, from.sll_ifindex, &sender, &target);
 		/* Only a reply shows that both directions work. */
 		if (m.arp_op == htons(ARPOP_REPLY) && from.sll_pkttype == PACKET_HOST)
-			pulse_survey_answered(&n->survey, network_at(n, from.sll_ifindex), &sender, m.arp_sha);
+			take_answer(n, from.sll_ifindex, &sender, m.arp_sha);
 		else if (from.sll_pkttype == PACKET_BROADCAST)
 			add_neighbour(n, from.sll_ifindex, &sender);
+		if (n->in_cluster && from.sll_pkttype == PACKET_BROADCAST)
+			add_neighbour(n, from.sll_ifindex, &target);
 	}
 	return 0;
 }
@@ -303,7 +325,7 @@ static int32_t on_nd(int32_t fd, int32_t revents, void *data)
 		target = addr_from(AF_INET6, &m.head.nd_na_target);
 		sender = addr_from(AF_INET6, &from.sin6_addr);
 		if (len == sizeof(m) && m.head.nd_na_flags_reserved & ND_NA_FLAG_SOLICITED)
-			pulse_survey_answered(&n->survey, network_at(n, (int)info.ipi6_ifindex), &target, m.mac);
+			take_answer(n, (int)info.ipi6_ifindex, &target, m.mac);
 		else
 			take_beacon(n, (int)info.ipi6_ifindex, &sender, &target);
 	}
@@ -435,22 +457,13 @@ static struct lvs_addr first_address(const struct pulse_neigh *n)
 	return (struct lvs_addr){ .family = AF_UNSPEC };
 }
 
-struct lvs_addr pulse_neigh_next_known(struct pulse_neigh *n)
+unsigned pulse_neigh_count_servers(const struct pulse_neigh *n)
 {
-	while (n->next_known < n->survey.n_hosts) {
-		const struct pulse_host *h = &n->survey.hosts[n->next_known++];
+	unsigned count = 0;
 
-		if (h->network == 0 && h->kind == PULSE_HOST_NEIGHBOUR)
-			return h->addr;
-	}
-	n->next_known = 0;
-	return n->own;
-}
-
-void pulse_neigh_add_node(struct pulse_neigh *n, const struct lvs_addr *a)
-{
-	if (n->conf && ethernet(n, 0))
-		add_neighbour(n, ethernet(n, 0)->sll_ifindex, a);
+	for (unsigned i = 0; i < n->survey.n_hosts; i++)
+		count += n->survey.hosts[i].kind == PULSE_HOST_SERVER;
+	return count;
 }
 
 void pulse_neigh_saw_router(const struct pulse_neigh *n)
@@ -488,8 +501,10 @@ static void run_round(struct pulse_neigh *n)
 	if (s->rounds % NEIGHBOUR_ROUNDS == 0 || n->routes_due)
 		read_tables(n);
 	n->findings = pulse_survey_round(s, device_without_link(n));
-	if (n->in_cluster)
+	if (n->in_cluster) {
 		n->own = first_address(n);
+		ask_router(n);
+	}
 	for (struct pulse_host *h = s->hosts; h < s->hosts + s->n_hosts; h++) {
 		const struct sockaddr_ll *link = ethernet(n, h->network);
 

@@ -26,11 +26,6 @@ void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf);
 
 /* After the first pulse_neigh_configure(): is a device of a floating address without a link at this moment? */
 bool pulse_neigh_lacks_link(struct pulse_neigh *n);
-/*
- * In turn, this node's public address and those of its neighbours there; or AF_UNSPEC. The other nodes add them and ask them too:
- * no client speaks to a standby, so without a gateway it may know nobody but the router.
- */
-struct lvs_addr pulse_neigh_next_known(struct pulse_neigh *n);
-void pulse_neigh_add_node(struct pulse_neigh *n, const struct lvs_addr *a);
+unsigned pulse_neigh_count_servers(const struct pulse_neigh *n); /* that are asked */
 
 #endif

@@ -10,7 +10,9 @@ static bool is(const struct clu_node *n, const char *name)
 
 bool rg_lvs_is_part(const struct clu_node *n)
 {
-	return is(clu_node_parent(n), "lvs") && (is(n, "router") || is(n, "virtual") || is(n, "track"));
+	if (is(n, "track") && (clu_node_attr(n, "program") || clu_node_attr(n, "link")))
+		return true;
+	return is(clu_node_parent(n), "lvs") && (is(n, "router") || is(n, "virtual"));
 }
 
 /* A value keeps the escapes of lvs.cf; whatever else it holds stays inside its quotes. */

@@ -5,7 +5,7 @@
 
 #include "clu_conf.h"
 
-bool rg_lvs_is_part(const struct clu_node *n);
+bool rg_lvs_is_part(const struct clu_node *n); /* also the <track> of a service */
 /* Appends the parts of this resource in the inline form of lvs.cf. Nothing for another resource, or without parts. */
 void rg_lvs_config(const struct clu_node *resource, struct clu_buf *ret);
 

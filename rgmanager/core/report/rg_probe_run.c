@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "rg_report_priv.h"
+#include "rg_track.h"
 
 #define IN_A_ROW 3u
 
@@ -24,7 +25,7 @@ bool rg_probes_pending(const struct rg *rg)
 	for (unsigned id = 0; id < RG_NPROBES; id++)
 		if (is_in_force(rg, id) && !rg->probes[id].known)
 			return true;
-	return false;
+	return rg_tracks_pending(rg);
 }
 
 static uint64_t next_run_ms(const struct rg *rg, unsigned id)

@@ -8,7 +8,6 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "lvs_yield.h"
 #include "sim_pair.h"
 
 static void begin(struct sim_pair *w, unsigned seed, unsigned flags)
@@ -367,7 +366,10 @@ static void test_isolated_router_keeps_its_inside_clients_until_the_partner_can_
 static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
 {
 	static const char results[] = "+--+---+-++", verdicts[] = "++++++----+";
-	const struct clu_track_spec specs[] = { { "uplink", "", "eth1", 1, 1, 2, 1, false }, { "proxy", "true", "", 1, 1, 3, 2, false } };
+	const struct clu_track_spec specs[] = {
+		{ "uplink", "", "eth1", 1, 1, 2, 1, false },
+		{ "proxy", "true", "", 1, 1, 3, 2, false },
+	};
 	struct clu_tracks all = { .n = 0 };
 
 	for (unsigned i = 0; results[i]; i++) {
@@ -447,43 +449,6 @@ static void test_silence_isolates_only_where_another_host_than_the_partner_shoul
 	assert_true(after_rounds(&s, 1000).isolated);
 }
 
-static void test_cluster_router_yields_to_the_fittest_node_after_a_fresh_message(void **state)
-{
-	const struct pulse_fitness fit = { PULSE_HEALTHY, { .plan = 1, .servers = 2 }, false };
-	const struct pulse_fitness fewer = { PULSE_HEALTHY, { .plan = 1, .servers = 1 }, false };
-	const struct pulse_fitness failing = { PULSE_HEALTHY, { .plan = 1, .servers = 2, .failed_tracks = 1 }, false };
-	struct lvs_yield y = { .n = 0 };
-
-	for (uint64_t now = 1000; now <= 3000; now += 2000) {
-		lvs_yield_heard(&y, 2, &fewer, false, now);
-		lvs_yield_heard(&y, 3, &fit, false, now);
-		lvs_yield_heard(&y, 4, &failing, false, now);
-		assert_int_equal(lvs_yield_choose(&y, &failing, 2000, now), now == 1000 ? 0 : 3);
-	}
-	lvs_yield_bar(&y, 3, 9000);
-	assert_int_equal(lvs_yield_choose(&y, &failing, 2000, 3000), 2);
-	lvs_yield_left(&y, 2);
-	assert_int_equal(lvs_yield_choose(&y, &failing, 2000, 3000), 0);
-	assert_true(lvs_yield_deadline(&y) == UINT64_MAX);
-	lvs_yield_heard(&y, 3, &fit, true, 4000);
-	assert_int_equal(lvs_yield_choose(&y, &failing, 2000, 4000), 0);
-	assert_int_equal(lvs_yield_deadline(&y), 6000);
-}
-
-static void test_cluster_router_stays_when_the_other_node_loses_its_link_too(void **state)
-{
-	const struct pulse_fitness fit = { .health = PULSE_HEALTHY }, unable = { .health = PULSE_UNABLE };
-	struct lvs_yield y = { .n = 0 };
-
-	lvs_yield_heard(&y, 2, &fit, false, 1000);
-	lvs_yield_bar(&y, 2, 300000);
-	assert_int_equal(lvs_yield_choose(&y, &unable, 2000, 1000), 0);
-	assert_int_equal(lvs_yield_deadline(&y), 1000 + LVS_YIELD_LINK_MS);
-	assert_int_equal(lvs_yield_choose(&y, &unable, 2000, 5000), 0);
-	lvs_yield_heard(&y, 2, &unable, false, 5000);
-	assert_int_equal(lvs_yield_choose(&y, &unable, 2000, 5000), 0);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -500,8 +465,6 @@ int main(void)
 		cmocka_unit_test(test_failed_service_of_fos_moves_after_its_stop),
 		cmocka_unit_test(test_standby_of_fos_stops_a_stray_service_and_is_not_forced),
 		cmocka_unit_test(test_files_that_differ),
-		cmocka_unit_test(test_cluster_router_yields_to_the_fittest_node_after_a_fresh_message),
-		cmocka_unit_test(test_cluster_router_stays_when_the_other_node_loses_its_link_too),
 		cmocka_unit_test(test_active_cmd_does_not_run_for_a_start_that_fails),
 		cmocka_unit_test(test_routers_with_different_servers_are_compared),
 		cmocka_unit_test(test_partner_whose_start_has_failed_is_tried_again_only_in_need),

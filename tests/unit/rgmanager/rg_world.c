@@ -173,7 +173,7 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 		on_event_program(w, c, r);
 		return;
 	}
-	if (rg_probe_find(r->name) < RG_NPROBES) {
+	if (rg_probe_find(r->name) < RG_NPROBES || (r->name && !strcmp(r->name, "track"))) {
 		snprintf(c->op, sizeof(c->op), "%s", r->name);
 		snprintf(c->key, sizeof(c->key), "%s", r->argv[2]);
 		return;
@@ -250,7 +250,7 @@ static void on_device(struct world *w, unsigned node, const struct clu_action *a
 	} else if (a->u.device.what == RG_DEVICE_DOCUMENT) {
 		clu_buf_free(&w->document[node]);
 		clu_buf_append(&w->document[node], a->u.device.data, a->u.device.len);
-	} else {
+	} else if (a->u.device.what != RG_DEVICE_SURVEY) {
 		assert_in_range(a->u.device.what, RG_DEVICE_DEFINED, RG_DEVICE_UNDEFINED);
 		define(w, node, a->u.device.data, a->u.device.what == RG_DEVICE_DEFINED);
 	}

@@ -300,9 +300,61 @@ static void a_shorter_interval_counts_at_once(void **state)
 	w_free(w);
 }
 
+#define TRACKING(version, tracks)                                                                              \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'/>" \
+	"<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes><rm>" DOMAINS    \
+	"<service name='web' domain='d'>" tracks RES "</service>" TAIL
+
+static void has_links(struct world *w, unsigned node, const char *names)
+{
+	struct clu_device links = { .what = RG_DEVICE_LINKS, .data = names, .len = strlen(names) };
+
+	w_step(w, node, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = links });
+	w_run(w);
+}
+
+static void service_goes_where_the_fewest_tracks_fail(void **state)
+{
+	struct world *w = w_new(TRACKING("1", "<track name='p' program='a|b' interval='10' fall='3'/><track name='l' link='eth1' fall='1'/>"));
+
+	w_boot_all(w, 2);
+	has_links(w, 1, " eth1 ");
+	has_links(w, 2, " eth1 ");
+	w_fail(w, "1 track a|b");
+	checks(w, 2);
+	w_expect(w, WEB, RG_STARTED, 1);
+	checks(w, 3);
+	w_expect(w, WEB, RG_STARTED, 2);
+	has_links(w, 2, " eth10 ");
+	checks(w, 1);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_fail(w, "2 track a|b");
+	checks(w, 5);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void link_that_all_nodes_lose_and_regain_moves_nothing(void **state)
+{
+	struct world *w = w_new(TRACKING("1", "<track name='l' link='eth1' fall='1' rise='1'/>"));
+
+	w_boot_all(w, 2);
+	for (unsigned up = 0; up < 2; up++) {
+		has_links(w, 1 + up, up ? " eth1 " : " lo ");
+		w_time(w, 100);
+		w_expect(w, WEB, RG_STARTED, 1);
+		has_links(w, 2 - up, up ? " eth1 " : " lo ");
+		checks(w, 1);
+		w_expect(w, WEB, RG_STARTED, 1);
+	}
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(service_goes_where_the_fewest_tracks_fail),
+		cmocka_unit_test(link_that_all_nodes_lose_and_regain_moves_nothing),
 		cmocka_unit_test(three_failures_move_it_and_three_successes_bring_it_back),
 		cmocka_unit_test(nothing_moves_when_all_are_as_bad),
 		cmocka_unit_test(a_node_that_joins_unhealthy_gets_nothing),

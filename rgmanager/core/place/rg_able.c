@@ -65,7 +65,10 @@ bool rg_tracking_evicts(const struct rg_cluster *c, const struct rg_svc *s, stru
 	const struct rg_obstacle *own = rg_obstacle_at(s, s->owner, RG_TRACKED);
 	uint32_t best = own ? rg_choose(c, s, NULL, NULL) : 0;
 
-	if (!best || rg_obstacle_weight(rg_worst_obstacle(s, best)) >= rg_obstacle_weight(own) || rg_start_failure_at(s, best))
+	if (!best || rg_obstacle_weight(rg_worst_obstacle(s, best)) >= rg_obstacle_weight(own))
+		return false;
+	/* Without preflight checks a failed start leaves no obstacle, and the service would go back and forth. */
+	if (!rg_node_find(c, best)->answers && rg_start_failure_at(s, best))
 		return false;
 	clu_buf_printf(why, "on %s, %s", rg_cluster_node_name(c, s->owner), own->why);
 	return true;

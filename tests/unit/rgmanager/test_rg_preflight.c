@@ -435,6 +435,22 @@ static void a_service_leaves_only_for_an_abler_node(void **state)
 	w_free(w);
 }
 
+static void a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
+	w_fail(w, "2 start script:web");
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	w_unfail(w);
+	track(w, 2, RG_UNABLE);
+	track(w, 2, RG_ABLE);
+	w_expect(w, WEB, RG_STARTED, 1);
+	track(w, 1, RG_UNABLE);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void beside_the_last_release_the_answers_are_advice(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), "x\t/w");
@@ -477,6 +493,7 @@ int main(void)
 		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
 		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),
+		cmocka_unit_test(a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start),
 		cmocka_unit_test(beside_the_last_release_the_answers_are_advice),
 	};
 

@@ -554,8 +554,8 @@ static uint64_t steady_ms(const struct pulse *p, bool fitter)
 	/* Failback waits until the primary has received the connections. */
 	if (!fitter)
 		return p->setup.pair.deadtime_ms;
-	/* A track has waited already, by its fall. */
-	if (p->found.reach.failed_tracks > p->partner.fitness.reach.failed_tracks)
+	/* A track has waited already, by its fall. fitness_program has none. */
+	if (!p->found.program_fails && p->found.reach.failed_tracks > p->partner.fitness.reach.failed_tracks)
 		return 2 * ANSWER_PAUSE_MS;
 	/* Both routers notice a dead server, but not in the same round. */
 	return p->found.no_link[0] || p->links != PULSE_HEALTHY || half < YIELD_MS ? YIELD_MS : half;

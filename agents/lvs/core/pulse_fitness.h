@@ -30,6 +30,7 @@ struct pulse_findings {
 	bool isolated; /* the partner's silence is this router's own fault, and it cannot serve all clients */
 	bool connected; /* a host on the heartbeat's network has answered in the last round */
 	bool has_other_clients; /* another public network than that of the heartbeat works */
+	bool program_fails; /* fitness_program is among the failed tracks */
 	char track_fault[128]; /* which tracks fail */
 	struct pulse_reach reach;
 };

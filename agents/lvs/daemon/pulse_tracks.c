@@ -83,6 +83,9 @@ void pulse_tracks_poll(struct pulse_tracks *p, struct pulse_findings *f)
 	check_all(p);
 	f->reach.failed_tracks = (uint8_t)clu_tracks_failing(&p->all, &why);
 	snprintf(f->track_fault, sizeof(f->track_fault), "%s", clu_buf_text(&why));
+	f->program_fails = false;
+	for (const struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++)
+		f->program_fails |= t->fails && t->spec.no_shell;
 	if (!clu_tracks_known(&p->all))
 		f->reach.plan = 0;
 	clu_buf_free(&why);

@@ -326,6 +326,21 @@ static void test_partner_whose_start_has_failed_is_tried_again_only_in_need(void
 	end(&w);
 }
 
+static void test_short_failure_of_fitness_program_moves_nothing(void **state)
+{
+	struct pulse_findings found = { .program_fails = true, .reach = { .plan = 1, .failed_tracks = 1 } };
+	struct clu_device said = { .what = PULSE_DEVICE_FINDINGS, .data = &found };
+	struct sim_pair w;
+
+	begin(&w, 19, 0);
+	finds(&w, 1, (struct pulse_reach){ .plan = 1 });
+	sim_pair_feed(&w, 0, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
+	sim_pair_pass(&w, SIM_PAIR_DEADTIME_MS * 2 / 5);
+	finds(&w, 0, (struct pulse_reach){ .plan = 1 });
+	assert_int_equal(w.r[1].starts, 0);
+	end(&w);
+}
+
 static void test_fault_of_both_routers_moves_nothing(void **state)
 {
 	struct sim_pair w;
@@ -468,6 +483,7 @@ int main(void)
 		cmocka_unit_test(test_active_cmd_does_not_run_for_a_start_that_fails),
 		cmocka_unit_test(test_routers_with_different_servers_are_compared),
 		cmocka_unit_test(test_partner_whose_start_has_failed_is_tried_again_only_in_need),
+		cmocka_unit_test(test_short_failure_of_fitness_program_moves_nothing),
 		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
 		cmocka_unit_test(test_isolated_router_keeps_its_inside_clients_until_the_partner_can_serve),
 		cmocka_unit_test(test_track_changes_its_verdict_by_fall_and_rise),

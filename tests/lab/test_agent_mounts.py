@@ -303,7 +303,7 @@ def test_faults_that_the_agent_filesystem_once_had(node, disks):
     disk = Resource(node, "fs", "a", dict(device="-L " + label, mountpoint="/run/link", force_unmount="True"))
     disk.do("start")
     disk.do("monitor")
-    sh(node, "mkdir /run/real/in; mount --bind /etc /run/real/in; cp /bin/sleep /run/real/mapped")
+    sh(node, "mkdir /run/real/bind; mount --bind /etc /run/real/bind; cp /bin/sleep /run/real/mapped")
     sh(node, "/run/real/mapped 600 >/dev/null 2>&1 &")
     wait_for(lambda: node.pids_of("mapped"), "the user of the disk")
     sh(node, "rm /run/real/mapped")
@@ -315,7 +315,7 @@ def test_faults_that_the_agent_filesystem_once_had(node, disks):
     disk = Resource(node, "fs", "a", dict(device="/run/vanishing", mountpoint="/run/not/yet"))
     disk.do("validate-all")
     disk.do("start")
-    sh(node, "rmdir /run/not/yet/in; rm /run/vanishing")
+    sh(node, "rmdir /run/not/yet/bind; rm /run/vanishing")
     disk.stop_twice()
     assert not is_mounted(node, "/run/not/yet")
 

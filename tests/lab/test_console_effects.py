@@ -63,6 +63,8 @@ def site_fixture(pair):
         for words in ("--undrain n1", "-U web", "-d web", "-e web -m n1"):
             pair.n1.run("clusvcadm", *words.split())
     pair.cluster.wait_service("service:web", owner="n1")
+    # No drain moves a service to a node where its last start has failed. An undrain of that node ends this.
+    pair.n2.run("sh", "-c", "clusvcadm --drain n2 && clusvcadm --undrain n2", check=True)
     yield pair
     pair.n2.run("clusvcadm", "--undrain", "n1", check=True)
     pair.n2.run("clusvcadm", "-U", "web")

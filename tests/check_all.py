@@ -6,7 +6,8 @@ lab), lab (its files side by side), vm (virtual machines), asan (the C unit test
 --system or --no-lab all of `make check`), bench (with --release or --system).
 
 The lab and the machines wait much of the time. That time goes to work without deadlines: the last release, the checks
-of style, the packages and the machines' disk, the sanitizers' build, and the long tests of the simulator.
+of style, the sanitizers' build, the long tests of the simulator, and with --release the packages and the machines'
+disk.
 """
 import argparse
 import concurrent.futures
@@ -322,7 +323,7 @@ def vm_build():
 
 
 def long_simulations(tally, programs):
-    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "500")
+    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "300")
     make_check(tally, "unit", BUILD, programs, {"SIM_SEEDS": seeds}, WHEN_IDLE)
 
 
@@ -533,7 +534,7 @@ def slow_stages(tally, args, chosen, stage):
         try:
             if chosen.is_whole and chosen.lab:
                 beside.submit(release_build)
-            made = beside.submit(vm_build if chosen.is_whole and chosen.vm else lambda: None)
+            made = beside.submit(vm_build if chosen.is_whole and args.release else lambda: None)
             asan = chosen.asan and beside.submit(asan_build, tally, chosen.asan)
             rest = [beside.submit(tally.part, "long simulations", long_simulations, chosen.simulations)]
             if not args.system:

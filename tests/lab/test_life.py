@@ -59,8 +59,9 @@ def passes(name, *argv):
 
 
 @pytest.mark.parametrize("story, event", [
-    pytest.param(PAIR, "is survived", id="pair"), pytest.param(QNETD, "ccs_tool restore", id="qnetd"),
-    pytest.param(THREE, "is killed", id="three"), pytest.param(WATCHDOGS, "is dark", id="watchdogs", marks=LONG),
+    pytest.param(PAIR, "is survived", id="pair"), pytest.param(QNETD, "ccs_tool restore", id="qnetd", marks=LONG),
+    pytest.param(THREE, "is killed", id="three", marks=LONG),
+    pytest.param(WATCHDOGS, "is dark", id="watchdogs", marks=LONG),
     pytest.param(OCF, "an old snapshot is restored", id="ocf", marks=LONG)])
 def test_a_short_life_has_no_fault(story, event, tmp_path, request):
     (tmp_path / "story").write_text(story)

@@ -548,6 +548,7 @@ def test_the_agent_of_release_1_0_is_replaced_while_the_servers_run(pair, mode):
         assert not copy.kept()
 
 
+@RELEASE
 def test_a_pair_works_without_postgresql_common():
     """The layout of PostgreSQL's own RPM packages, with the configuration inside the data folder."""
     version, data = lab_postgres.VERSION, "/var/lib/pgsql/data"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Debian packages: made, installed beside the distribution's, removed, purged, upgraded while services run.
 
-The upgrade belongs to the release tier. HAWSER_VM_BEFORE names the commit that it begins with.
+HAWSER_VM_BEFORE names the commit that the upgrade begins with.
 """
 import os
 import subprocess
@@ -10,8 +10,8 @@ import pytest
 
 from hawservm import vm_cluster, vm_kernel, vm_packages
 
-BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
-                             reason="by hand: HAWSER_VM_ROUNDS=1 (builds the packages of a released commit)")
+pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
+                                reason="release tier: HAWSER_VM_ROUNDS=1 (compiles the tree once more)")
 INSTALL = "cd /debs && yes | %s" % vm_cluster.readme_commands()[0]
 CONF = "/etc/cluster/cluster.conf"
 
@@ -67,7 +67,6 @@ def test_configuration_outlives_the_package(root):
     assert files() == before
 
 
-@BY_HAND
 def test_upgrade_while_services_run(machines, debs):
     """Then the nodes restart one after the other: for a while, daemons of both versions are in one cluster."""
     before = vm_packages.packages_of(os.environ.get("HAWSER_VM_BEFORE", "cf405b79"))

@@ -10,8 +10,6 @@ from typing import Callable
 from . import vm_kernel
 
 TOP = os.path.dirname(os.path.dirname(vm_kernel.HERE))
-# Only the release tier runs the packaged daemons. Without it, an unoptimised build shows as much in half the time.
-OPTIONS = ["nocheck"] if os.environ.get("HAWSER_VM_ROUNDS") else ["nocheck", "noopt", "noautodbgsym"]
 
 
 def _sources() -> list[str]:
@@ -45,7 +43,7 @@ def _build(target: str, fill: Callable[[str], None]) -> None:
         fill(place + "/source")
         vm_kernel.command(["env", "PATH=/usr/lib/ccache:" + os.environ["PATH"],
                            "CONFIG_SHELL=/bin/dash", "_G_HAVE_XSI_OPS=yes",
-                           "DEB_BUILD_OPTIONS=%s parallel=%d" % (" ".join(OPTIONS), os.cpu_count() or 1),
+                           "DEB_BUILD_OPTIONS=nocheck parallel=%d" % (os.cpu_count() or 1),
                            "dpkg-buildpackage", "-b", "-uc", "-us", "--buildinfo-file=../hawser.buildinfo"],
                           place + "/source", 3000)
         shutil.rmtree(target, ignore_errors=True)
@@ -66,7 +64,7 @@ def packages() -> list[str]:
             n for n in names if n.startswith("build") or n in ("autom4te.cache", "__pycache__")
             or (folder == TOP and n in (".git", "configure"))])
     with vm_kernel.cached("debs") as home:
-        mark = "%s/%s" % (home, "-".join([digest(_sources()), *OPTIONS]))
+        mark = "%s/%s" % (home, digest(_sources()))
         if not os.path.exists(mark):
             _build(home, fill)
             with open(mark, "w", encoding="ascii"):

@@ -295,10 +295,14 @@ static bool is_identity(void *identity, const struct rg_resource *r)
 	return !strcmp(r->identity, identity);
 }
 
+static bool is_contested_disk(void *unused, const struct rg_resource *r)
+{
+	return r->sharing == RG_CONTESTED && clu_res_device(&r->res);
+}
+
 static bool is_disk_of(void *other_policy, const struct rg_resource *r)
 {
-	return r->sharing == RG_CONTESTED && clu_res_device(&r->res) &&
-	       rg_each_resource(other_policy, is_identity, (char *)r->identity);
+	return is_contested_disk(NULL, r) && rg_each_resource(other_policy, is_identity, (char *)r->identity);
 }
 
 /* Where another service has one of its disks, no other node may mount that. */
@@ -378,7 +382,8 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (w->rm_changed)
 		return;
 	/* Nor where the best node has not all of its agents. */
-	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s))
+	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s) ||
+		rg_each_resource(p, is_contested_disk, NULL))
 		return;
 	/* Nor while a node of the domain lacks the instance that it depends on, or has a foreign copy. */
 	for (unsigned i = 0; i < d->n_nodes; i++)
@@ -388,7 +393,7 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	for (unsigned i = 0; i < d->n_nodes; i++) {
 		unsigned other = sim_node_index(w, d->nodes[i].nodeid);
 
-		if (past.failed_on & SIM_BIT(other))
+		if (!d->nodes[i].nodeid || past.failed_on & SIM_BIT(other))
 			continue;
 		if (!me)
 			sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);

@@ -122,6 +122,7 @@ test_clu_store_crash_LDADD = libclubase.la $(CMOCKA_LIBS)
 test_clu_child_SOURCES = tests/unit/lib/test_clu_child.c
 test_clu_child_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clu_child_LDADD = libclubase.la $(CMOCKA_LIBS)
+EXTRA_test_clu_child_DEPENDENCIES = hawser-output$(EXEEXT)
 
 check_PROGRAMS += test_clu_lost
 TESTS += test_clu_lost

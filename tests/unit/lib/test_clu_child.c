@@ -142,12 +142,12 @@ static void test_deadline(void **state)
 {
 	/* The answer to TERM is kept; the second one does not listen and must be killed. */
 	sh_full(1, "exec 2>/dev/null; trap 'echo bye; exit 9' TERM; echo hi; while :; do sleep 0.02; done", NULL, 0,
-		300, LONG_MS);
+		1000, LONG_MS);
 	wait_for(1);
 	assert_true(ends[0].e.timed_out);
 	assert_int_equal(ends[0].e.exit_code, 9);
 	assert_string_equal(ends[0].tail, "hi\nbye");
-	sh_full(2, "trap '' TERM; while :; do sleep 0.02; done", NULL, 0, 100, 50);
+	sh_full(2, "trap '' TERM; while :; do sleep 0.02; done", NULL, 0, 1000, 50);
 	wait_for(2);
 	assert_true(ends[1].e.timed_out);
 	assert_int_equal(ends[1].e.term_signal, SIGKILL);

@@ -268,6 +268,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 	struct serv_export *x = serv_export_find(s->e, name);
 	const struct serv_disk *d;
 	enum nbd_greet_found f;
+	bool readonly;
 
 	/* An empty name means the default export: the only one, if there is one. */
 	if (!*name && s->e->exports && !s->e->exports->next)
@@ -276,6 +277,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 	if (f != NBD_FOUND)
 		return f;
 	d = &x->disk;
+	readonly = d->readonly || x->refuses_writers;
 	if (atomic_load(&x->cache.gone)) {
 		clu_buf_printf(why, "%s is gone, or has shrunk since it was exported: remove the export, and export it again",
 			x->spec.path);
@@ -293,7 +295,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 		.size = d->size,
 		.flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA | NBD_CAN_MULTI_CONN | NBD_SEND_CACHE |
 			 (d->rotational ? NBD_ROTATIONAL : 0) |
-			 (d->readonly || x->refuses_writers ? NBD_READ_ONLY : NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_FAST_ZERO),
+			 (readonly ? NBD_READ_ONLY : NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_FAST_ZERO),
 		.min_block = d->align,
 		.unaligned = !d->direct,
 		.preferred_block = d->preferred,

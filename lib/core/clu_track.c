@@ -67,7 +67,13 @@ struct clu_run clu_track_run(struct clu_track *t, uint64_t child, const char *ar
 	argv[3] = simple ? program : NULL;
 	argv[4] = NULL;
 	t->child = child;
-	return (struct clu_run){ .id = child, .argv = argv, .deadline_ms = t->spec.timeout_s * 1000, .grace_ms = GRACE_MS, .name = t->spec.name };
+	return (struct clu_run){
+		.id = child,
+		.argv = argv,
+		.deadline_ms = t->spec.timeout_s * 1000,
+		.grace_ms = GRACE_MS,
+		.name = t->spec.name,
+	};
 }
 
 static bool count(struct clu_track *t, bool failed, uint64_t now_ms)

@@ -160,8 +160,10 @@ static void transmit(struct sim_pair *w, unsigned from, const struct clu_action 
 
 static void send_beacon(struct sim_pair *w, unsigned from, uint64_t beacon)
 {
+	const struct clu_device said = { .what = PULSE_DEVICE_BEACON, .id = beacon };
+
 	if (connected(w, 1))
-		sim_pair_feed(w, !from, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = PULSE_DEVICE_BEACON, .id = beacon } });
+		sim_pair_feed(w, !from, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
 }
 
 /* By its own account, or because both have run for deadtime without a loss. */

@@ -249,7 +249,14 @@ static void set_defaults(struct lvs_conf *c)
 		.rsh_command = "rsh",
 		.set_marks = true,
 		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S,
-		.fitness = { .name = "fitness_program", .interval_s = 2, .timeout_s = 10, .fall = 1, .rise = 1, .no_shell = true },
+		.fitness = {
+			.name = "fitness_program",
+			.interval_s = 2,
+			.timeout_s = 10,
+			.fall = 1,
+			.rise = 1,
+			.no_shell = true,
+		},
 		.pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 },
 	};
 }

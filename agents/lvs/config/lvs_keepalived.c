@@ -121,8 +121,8 @@ static void put_address(struct lvs_source *src, const struct service *service)
 {
 	struct lvs_addr wanted = lvs_vrrp_address_of(service->address);
 
-	for (struct stmt *a = lvs_vrrp_next_address(src, NULL); a && wanted.family != AF_UNSPEC; a =
-													 lvs_vrrp_next_address(src, a)) {
+	for (struct stmt *a = lvs_vrrp_next_address(src, NULL); a && wanted.family != AF_UNSPEC;
+		a = lvs_vrrp_next_address(src, a)) {
 		struct lvs_addr its = lvs_vrrp_address_of(stmt_word(a, 0));
 
 		if (!lvs_addr_cmp(&its, &wanted)) {
@@ -168,8 +168,8 @@ static bool is_repeated(const struct lvs_source *src, const struct stmt *a)
 {
 	struct lvs_addr own = lvs_vrrp_address_of(stmt_word(a, 0));
 
-	for (const struct stmt *earlier = lvs_vrrp_next_address(src, NULL); earlier != a; earlier =
-												  lvs_vrrp_next_address(src, earlier)) {
+	for (const struct stmt *earlier = lvs_vrrp_next_address(src, NULL); earlier != a;
+		earlier = lvs_vrrp_next_address(src, earlier)) {
 		struct lvs_addr its = lvs_vrrp_address_of(stmt_word(earlier, 0));
 
 		if (!lvs_addr_cmp(&its, &own))

@@ -162,8 +162,8 @@ static uint64_t heartbeat_overdue_ms(const struct pulse *p)
 /* Of two isolated routers the active one goes on; if both or neither are, the primary. */
 static bool leaves_other_clients(const struct pulse *p)
 {
-	bool claimed = p->now_ms < p->beacon_until_ms[PULSE_BEACON_CLAIM], held =
-										   p->now_ms < p->beacon_until_ms[PULSE_BEACON_HOLD];
+	bool claimed = p->now_ms < p->beacon_until_ms[PULSE_BEACON_CLAIM];
+	bool held = p->now_ms < p->beacon_until_ms[PULSE_BEACON_HOLD];
 
 	if (p->state == PULSE_ACTIVE)
 		return claimed || (held && !p->setup.primary);

@@ -43,8 +43,10 @@ static int parse_again(struct lvs_site *site, const struct clu_buf *text, bool i
 {
 	struct clu_buf told_before = CLU_BUF_INIT;
 	struct lvs_conf *conf = NULL;
-	int r = text->error ? text->error : lvs_conf_parse(RESULT, clu_buf_text(text), text->len, is_inline, &conf, &site->errs, &told_before);
+	int r = text->error;
 
+	if (!r)
+		r = lvs_conf_parse(RESULT, clu_buf_text(text), text->len, is_inline, &conf, &site->errs, &told_before);
 	if (r == -EINVAL || (r >= 0 && lvs_conf_check(RESULT, conf, &site->errs, &told_before)))
 		r = refuse(site, site->routers[0].file, "lvsd would refuse the result; put a command that holds quotes into a script");
 	lvs_conf_free(conf);

@@ -77,6 +77,7 @@ include agents/fence/local.mk
 include agents/resource/local.mk
 include agents/postgres/local.mk
 include agents/lvs/local.mk
+include admin/local.mk
 include conf/local.mk
 include doc/guide/local.mk
 include tests/unit/local.mk

@@ -24,9 +24,6 @@ libccstext_la_LIBADD = libcmanplan.la libclucore.la
 
 libccsmodel_la_SOURCES = ccsd/check/ccs_model.h ccsd/check/ccs_model.c ccsd/lib/ccs_outcome.h ccsd/lib/ccs_outcome.c
 
-noinst_LTLIBRARIES += libccsconfirm.la
-libccsconfirm_la_SOURCES = ccsd/lib/ccs_confirm.h ccsd/lib/ccs_confirm.c ccsd/lib/ccs_veto.h ccsd/lib/ccs_veto.c
-
 # COMPAT: the soname of the historical library.
 lib_LTLIBRARIES += libccs.la
 include_HEADERS += ccsd/lib/ccs.h
@@ -34,17 +31,10 @@ libccs_la_SOURCES = ccsd/lib/ccs.h ccsd/lib/libccs.c ccsd/lib/libccs_logging.c
 libccs_la_LIBADD = libccsquery.la libcluclient.la
 libccs_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 
-sbin_PROGRAMS += ccsd/ccsd ccs_tool ccs_config_validate ccs_config_dump ccs_test
+sbin_PROGRAMS += ccsd/ccsd ccs_config_validate ccs_config_dump ccs_test
 ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c \
 	ccsd/daemon/ccsd_query.h ccsd/daemon/ccsd_query.c ccsd/daemon/ccsd_query_run.c ccsd/daemon/ccsd_key.h ccsd/daemon/ccsd_key.c
 ccsd_ccsd_LDADD = libclukey.la libccsmodel.la libccstext.la $(JANSSON_LIBS) libccsdcore.la libccsdvalidate.la libclushell.la
-ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_tool_update.c ccsd/tools/ccs_tool_list.h \
-	ccsd/tools/ccs_tool_list.c ccsd/tools/ccs_tool_rmlist.c ccsd/tools/ccs_tool_doc.h ccsd/tools/ccs_tool_doc.c ccsd/tools/ccs_tool_edit.h \
-	ccsd/tools/ccs_tool_edit.c ccsd/tools/ccs_tool_nodes.c ccsd/tools/ccs_tool_rm.c ccsd/tools/ccs_tool_create.c ccsd/tools/ccs_tool_upgrade.c \
-	ccsd/tools/ccs_tool_diff.c ccsd/tools/ccs_tool_effective.c ccsd/tools/ccs_tool_change.c ccsd/tools/ccs_tool_check.c ccsd/tools/ccs_tool_history.c ccsd/tools/ccs_tool_editor.c \
-	ccsd/tools/ccs_tool_dry.c ccsd/daemon/ccsd_history_read.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
-ccs_tool_SOURCES += ccsd/tools/ccs_tool_rehearse.c ccsd/tools/ccs_tool_desk.h ccsd/tools/ccs_tool_desk.c ccsd/tools/ccs_tool_backup.c
-ccs_tool_LDADD = libccsconfirm.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \
 	ccsd/tools/ccs_config_validate_drbd.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_config_validate_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS)
@@ -53,13 +43,10 @@ ccs_config_dump_LDADD = libcluclient.la
 ccs_test_SOURCES = ccsd/tools/ccs_test.c lib/base/clu_stdout.h lib/base/clu_stdout.c
 ccs_test_CFLAGS = $(AM_CFLAGS)
 ccs_test_LDADD = libccs.la
-ccs_tool_SOURCES += ccsd/tools/ccs_tool_path.h ccsd/tools/ccs_tool_path.c ccsd/tools/ccs_tool_set.c ccsd/tools/ccs_tool_stale.c
-ccs_tool_SOURCES += ccsd/tools/ccs_tool_ocf.h ccsd/tools/ccs_tool_ocf.c
-ccs_tool_SOURCES += ccsd/tools/ccs_tool_arbiter.h ccsd/tools/ccs_tool_arbiter.c
 dist_hawserlibexec_SCRIPTS += ccsd/tools/hawser-arbiter
 TESTS += tests/cli/test_ccs_tool_set.sh
 EXTRA_DIST += tests/cli/test_ccs_tool_set.sh
-dist_man_MANS += man/ccs_config_dump.8 man/ccs_test.8 man/ccsd.8 man/ccs_tool.8 man/ccs_config_validate.8 man/cluster.conf.5
+dist_man_MANS += man/ccs_config_dump.8 man/ccs_test.8 man/ccsd.8 man/ccs_config_validate.8 man/cluster.conf.5
 
 check_PROGRAMS += test_ccsd_core test_ccsd_history test_ccsd_random test_ccsd_validate test_ccs_query
 TESTS += test_ccsd_core test_ccsd_history test_ccsd_random test_ccsd_validate test_ccs_query

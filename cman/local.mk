@@ -33,25 +33,14 @@ libcmantake_la_SOURCES += cman/corosync/cman_qdevice.h cman/corosync/cman_qdevic
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS) -DHAWSER_PKGLIB_DIR='"$(pkglibdir)"'
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 
-sbin_PROGRAMS += cman_tool
-dist_man_MANS += man/cman_tool.8
-cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cman_args.c cman/tools/cman_join.h cman/tools/cman_join.c \
-	cman/tools/cman_reload.h cman/tools/cman_reload.c cman/tools/cman_spread.h cman/tools/cman_spread.c cman/tools/cman_leave.h cman/tools/cman_leave.c \
-	cman/tools/cman_fenced.h cman/tools/cman_fenced.c cman/tools/cman_debug.h cman/tools/cman_debug.c cman/tools/cman_check.h cman/tools/cman_check.c \
-	cman/tools/cman_check_names.c cman/tools/cman_check_ports.c cman/tools/cman_check_peers.c \
-	cman/tools/cman_check_install.c cman/tools/cman_check_install.h cman/tools/cman_check_firewall.c \
-	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c \
-	cman/tools/cman_check_agents.c cman/tools/cman_check_cluster.c cman/tools/cman_check_upgrade.c \
-	cman/tools/cman_nft_walk.h cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.h cman/tools/cman_unfinished.c \
-	cman/tools/cman_tune.h cman/tools/cman_tune.c cman/tools/cman_tune_sum.h cman/tools/cman_tune_sum.c \
-	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c cman/tools/cman_boot.h cman/tools/cman_boot.c
-cman_tool_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
-cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.la $(NFT_LIBS)
-cman_tool_SOURCES += cman/tools/cman_report.h cman/tools/cman_report.c cman/tools/cman_report_node.c \
-	cman/tools/cman_report_logs.c cman/tools/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
-cman_tool_LDADD += libccsdcore.la $(ZLIB_LIBS)
-TESTS += tests/cli/test_cman_tool_report.sh
-EXTRA_DIST += tests/cli/test_cman_tool_report.sh
+# The verbs of cman_tool that concern this layer alone. admin/local.mk builds the program.
+noinst_LTLIBRARIES += libcmanverbs.la
+libcmanverbs_la_SOURCES = \
+	cman/tools/cman_boot.c cman/tools/cman_boot.h cman/tools/cman_debug.c cman/tools/cman_debug.h cman/tools/cman_fenced.c \
+	cman/tools/cman_fenced.h cman/tools/cman_join.c cman/tools/cman_join.h cman/tools/cman_leave.c cman/tools/cman_leave.h \
+	cman/tools/cman_reload.c cman/tools/cman_reload.h cman/tools/cman_spread.c cman/tools/cman_spread.h \
+	cman/tools/cman_tune.c cman/tools/cman_tune.h cman/tools/cman_tune_apply.c cman/tools/cman_tune_ring.c \
+	cman/tools/cman_tune_sum.c cman/tools/cman_tune_sum.h cman/tools/cman_unfinished.c cman/tools/cman_unfinished.h
 
 # cmand: its core, the daemon, and the program that works for it.
 noinst_LTLIBRARIES += libcmand.la
@@ -115,23 +104,17 @@ test_cman_key_SOURCES = tests/unit/cman/test_cman_key.c
 test_cman_key_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_key_LDADD = libcmanbase.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += test_cman_change test_cman_over test_cman_check test_cman_nft test_cman_peer test_cmand_core
-TESTS += test_cman_change test_cman_over test_cman_check test_cman_nft test_cman_peer test_cmand_core
+check_PROGRAMS += test_cman_change test_cman_over test_cman_nft test_cman_peer test_cmand_core
+TESTS += test_cman_change test_cman_over test_cman_nft test_cman_peer test_cmand_core
 test_cman_change_SOURCES = tests/unit/cman/test_cman_change.c
 test_cman_change_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_change_LDADD = libcmanplan.la $(CMOCKA_LIBS)
 test_cman_over_SOURCES = tests/unit/cman/test_cman_over.c
 test_cman_over_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_over_LDADD = libcmanplan.la $(CMOCKA_LIBS)
-test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c cman/tools/cman_check.c cman/tools/cman_check_names.c cman/tools/cman_check_ports.c \
-	cman/tools/cman_check_peers.c \
-	cman/tools/cman_check_install.c cman/tools/cman_check_install.h cman/tools/cman_check_firewall.c cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.c \
-	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c cman/tools/cman_check_agents.c
-test_cman_check_SOURCES += cman/tools/cman_check_cluster.c
-test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(NFT_CFLAGS)
-test_cman_check_LDADD = libccsdvalidate.la libcmantake.la libcmand.la $(NFT_LIBS) $(CMOCKA_LIBS)
-test_cman_nft_SOURCES = tests/unit/cman/test_cman_nft.c cman/tools/cman_nft_walk.c
+test_cman_nft_SOURCES = tests/unit/cman/test_cman_nft.c admin/check/cman_nft_walk.c
 test_cman_nft_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_cman_nft_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_cman_nft_LDADD = $(JANSSON_LIBS) $(CMOCKA_LIBS)
 test_cman_peer_SOURCES = tests/unit/cman/test_cman_peer.c
 test_cman_peer_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)

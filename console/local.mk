@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-CONSOLE_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/console/common -I$(srcdir)/console/front -I$(srcdir)/console/broker
+CONSOLE_CPPFLAGS = $(ADMIN_CPPFLAGS) -I$(srcdir)/console/common -I$(srcdir)/console/front -I$(srcdir)/console/broker
 
 # What decides about a request, and what the fuzzer therefore links.
 noinst_LTLIBRARIES += libconsolegate.la
@@ -33,13 +33,13 @@ hawser_console_SOURCES = console/console_main.c \
 	console/broker/console_inventory.c console/broker/console_fence_test.c \
 	console/broker/console_accounts.h console/broker/console_accounts.c \
 	console/broker/console_outline.c console/broker/console_postgres.c console/broker/console_recorder.c \
-	console/broker/console_events.c console/broker/console_logs.c console/broker/console_report.c cman/tools/cman_report_logs.c \
+	console/broker/console_events.c console/broker/console_logs.c console/broker/console_report.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
 	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib -I$(srcdir)/cman/tools $(LVS_INCLUDES)
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libccsconfirm.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
+hawser_console_LDADD = libconsolegate.la libadmin.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
 	libfencelocal.la liblvscore.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 

@@ -88,9 +88,10 @@ test_rg_drain_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_rg_dry_SOURCES = tests/unit/rgmanager/test_rg_dry.c $(RG_WORLD)
 test_rg_dry_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_dry_LDADD = librgcore.la $(CMOCKA_LIBS)
-test_rg_history_SOURCES = tests/unit/rgmanager/test_rg_history.c $(RG_WORLD) rgmanager/tools/clustat_history.c \
-	rgmanager/tools/trip_print.c
+test_rg_history_SOURCES = tests/unit/rgmanager/test_rg_history.c $(RG_WORLD) admin/tools/clustat_history.c \
+	admin/tools/trip_print.c
 test_rg_history_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_history_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_rg_history_LDADD = librgcore.la libcluclient.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 check_PROGRAMS += test_rg_upgrade test_rg_search test_rg_decision
 TESTS += test_rg_upgrade test_rg_search test_rg_decision
@@ -146,13 +147,6 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
-hawserlibexec_PROGRAMS += hawser-rehearse
-hawser_rehearse_SOURCES = rgmanager/tools/rehearse.h rgmanager/tools/rehearse_main.c rgmanager/tools/rehearse_state.c \
-	rgmanager/tools/rehearse_services.c rgmanager/tools/rehearse_corosync.c
-hawser_rehearse_LDADD = libclustat.la libcmanbase.la libccsmodel.la libccstext.la libccsdvalidate.la librgagents.la libcluclient.la $(JANSSON_LIBS)
-TESTS += tests/cli/test_rehearsal.sh
-EXTRA_DIST += tests/cli/test_rehearsal.sh
-
 hawserlibexec_PROGRAMS += hawser-sessions
 hawser_sessions_SOURCES = rgmanager/daemon/rg_sessions_main.c rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c
 hawser_sessions_CFLAGS = $(AM_CFLAGS)
@@ -166,34 +160,15 @@ noinst_LTLIBRARIES += libclustat.la
 libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_model.c rgmanager/lib/clustat_read.h \
 	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c \
 	rgmanager/lib/rg_remains.h rgmanager/lib/rg_remains.c
-libclustat_la_SOURCES += rgmanager/lib/problems.h rgmanager/lib/problems_parts.h rgmanager/lib/problems.c \
-	rgmanager/lib/problems_cluster.c rgmanager/lib/problems_services.c rgmanager/lib/problems_routers.c \
-	rgmanager/lib/problems_replicas.c \
-	rgmanager/lib/problems_survival.c rgmanager/lib/status_parts.h rgmanager/lib/status_parts.c rgmanager/lib/status_outlook.c
-libclustat_la_SOURCES += rgmanager/lib/status_imports.c rgmanager/lib/status_outsiders.c
 
-check_PROGRAMS += test_problems test_rg_preflight
-TESTS += test_problems test_rg_preflight tests/cli/test_preflight.sh
+check_PROGRAMS += test_rg_preflight
+TESTS += test_rg_preflight tests/cli/test_preflight.sh
 EXTRA_DIST += tests/cli/test_preflight.sh
-test_problems_SOURCES = tests/unit/rgmanager/test_problems.c
-test_problems_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_problems_LDADD = libclustat.la libclubase.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 test_rg_preflight_SOURCES = tests/unit/rgmanager/test_rg_preflight.c $(RG_WORLD)
 test_rg_preflight_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_preflight_LDADD = librgcore.la $(CMOCKA_LIBS)
 
-sbin_PROGRAMS += clustat clusvcadm
-clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \
-	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
-	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
-clustat_SOURCES += rgmanager/tools/clustat_availability.h rgmanager/tools/clustat_availability.c
-clustat_SOURCES += rgmanager/tools/clustat_problems.h rgmanager/tools/clustat_problems.c fenced/tools/fence_tool_ls.c
-clustat_LDADD = libclustat.la libcmantake.la libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS)
-clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
-	rgmanager/tools/clusvcadm_run.h rgmanager/tools/clusvcadm_run.c rgmanager/tools/clusvcadm_drain.h rgmanager/tools/clusvcadm_drain.c \
-	rgmanager/tools/clusvcadm_dry.h rgmanager/tools/clusvcadm_dry.c rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
-clusvcadm_LDADD = libclustat.la libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
-dist_man_MANS += man/rgmanager.8 man/clustat.8 man/clusvcadm.8
+dist_man_MANS += man/rgmanager.8
 
 sbin_PROGRAMS += clulog clufindhostname
 clulog_SOURCES = rgmanager/tools/clulog.c
@@ -217,8 +192,9 @@ test_rg_meta_SOURCES = tests/unit/rgmanager/test_rg_meta.c
 test_rg_meta_CPPFLAGS = $(AM_CPPFLAGS) -DSRCDIR='"$(abs_srcdir)"'
 test_rg_meta_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_meta_LDADD = librgcore.la $(CMOCKA_LIBS)
-test_clustat_print_SOURCES = tests/unit/rgmanager/test_clustat_print.c rgmanager/tools/clustat_print.c
+test_clustat_print_SOURCES = tests/unit/rgmanager/test_clustat_print.c admin/tools/clustat_print.c
 test_clustat_print_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_clustat_print_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_clustat_print_LDADD = libclustat.la libclubase.la librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 EXTRA_DIST += tests/golden/rg
 
@@ -322,6 +298,7 @@ test_rg_answers_LDADD = libclustat.la librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_availability
 TESTS += test_rg_availability
-test_rg_availability_SOURCES = tests/unit/rgmanager/test_rg_availability.c $(RG_WORLD) rgmanager/tools/clustat_availability.c
+test_rg_availability_SOURCES = tests/unit/rgmanager/test_rg_availability.c $(RG_WORLD) admin/tools/clustat_availability.c
 test_rg_availability_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_availability_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_rg_availability_LDADD = librgcore.la libcluclient.la $(JANSSON_LIBS) $(CMOCKA_LIBS)

@@ -23,6 +23,7 @@ SYSTEMS = {
     "replication": [r"replica", r"postgres", r"drbd", r"bench/soak", SIMULATOR],
     "gnbd": [r"gnbd", r"shared_storage", SIMULATOR],
     "lvs": [r"lvs", r"pulse", r"nanny", r"test_fos", r"sim/pair"],
+    "admin": [r"admin", r"survival", r"rehearsal", r"test_cman_(check|tool_report)"],
     "console": [r"console"],
     "install": [r"units", r"systemd", r"upgrade", r"test_(boots|guide|demo|install|packages|platforms|releases|source)",
                 r"test_(arguments|completion|progress|site_files)"],

@@ -9,7 +9,7 @@ import pytest
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Bottom to top. A folder that is not named here stands above all of them.
-FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "agents", "sim")
+FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "agents", "sim", "admin")
 # Folders whose files are the project's own text. Golden files and corpora hold text of other places.
 READ = FLOORS + ("conf", "man", "doc", "bench", "tests", ".ci")
 RG_LAYERS = tuple("rgmanager/core" + folder for folder in (  # bottom to top

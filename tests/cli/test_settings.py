@@ -52,7 +52,7 @@ ELEMENTS, DEFINES = schema()
 
 
 def sources():
-    for folder in ("lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd"):
+    for folder in ("lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "admin"):
         for path in sorted(glob.glob("%s/%s/*/*.[ch]" % (TOP, folder))):
             with open(path, encoding="utf-8") as f:
                 yield os.path.relpath(path, TOP), f.read()

@@ -196,7 +196,7 @@ def test_each_kind_is_documented_and_has_one_alert():
     page = read_file(os.path.join(lab_cluster.TOP, "doc/guide/problems.md"))
     kinds = {kind: severity for severity, cell in re.findall(r"^\| (fault|warning|notice) \| (.*?) \|", page, re.M)
              for kind in re.findall(r"`(.*?)`", cell)}
-    code = "".join(map(read_file, glob.glob(lab_cluster.TOP + "/rgmanager/lib/problems_*.c")))
+    code = "".join(map(read_file, glob.glob(lab_cluster.TOP + "/admin/problems/problems_*.c")))
     made = re.findall(r'PROBLEM_[A-Z]+, (?:\w+ \? "([a-z-]+)" : )?"([a-z-]+)"', code)
     assert set(kinds) == {kind for pair in made for kind in pair if kind}
     for severity, kind in re.findall(r'p, PROBLEM_([A-Z]+), "([a-z-]+)"', code):

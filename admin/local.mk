@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Only this layer and the console see these headers.
+ADMIN_ROOMS = collect problems check report review notify units tools ccs_tool
+ADMIN_CPPFLAGS = $(AM_CPPFLAGS) $(ADMIN_ROOMS:%=-I$(srcdir)/admin/%)
+ADMIN_LIBS = libadmin.la libclustat.la libcmanverbs.la libccsdvalidate.la libccsdcore.la libcmantake.la libcmand.la \
+	libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS) $(ZLIB_LIBS)
+
+noinst_LTLIBRARIES += libadmin.la
+libadmin_la_CPPFLAGS = $(ADMIN_CPPFLAGS)
+libadmin_la_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
+libadmin_la_SOURCES = \
+	admin/collect/status_imports.c admin/collect/status_outlook.c admin/collect/status_outsiders.c \
+	admin/collect/status_parts.h admin/collect/status_parts.c fenced/tools/fence_tool_ls.c
+libadmin_la_SOURCES += \
+	admin/problems/problems.h admin/problems/problems.c admin/problems/problems_cluster.c admin/problems/problems_parts.h \
+	admin/problems/problems_replicas.c admin/problems/problems_routers.c admin/problems/problems_services.c \
+	admin/problems/problems_survival.c
+libadmin_la_SOURCES += \
+	admin/check/cman_check.h admin/check/cman_check.c admin/check/cman_check_agents.c admin/check/cman_check_cluster.c \
+	admin/check/cman_check_conf.c admin/check/cman_check_fence.c admin/check/cman_check_firewall.c \
+	admin/check/cman_check_install.h admin/check/cman_check_install.c admin/check/cman_check_names.c \
+	admin/check/cman_check_peers.c admin/check/cman_check_ports.c admin/check/cman_check_setup.c \
+	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c
+libadmin_la_SOURCES += \
+	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \
+	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
+libadmin_la_SOURCES += \
+	admin/review/ccs_confirm.h admin/review/ccs_confirm.c admin/review/ccs_veto.h admin/review/ccs_veto.c
+
+sbin_PROGRAMS += clustat clusvcadm cman_tool ccs_tool
+dist_man_MANS += man/clustat.8 man/clusvcadm.8 man/cman_tool.8 man/ccs_tool.8
+hawserlibexec_PROGRAMS += hawser-rehearse
+
+clustat_SOURCES = \
+	admin/tools/clustat.c admin/tools/clustat_availability.h admin/tools/clustat_availability.c \
+	admin/tools/clustat_history.h admin/tools/clustat_history.c admin/tools/clustat_print.h admin/tools/clustat_print.c \
+	admin/tools/clustat_problems.h admin/tools/clustat_problems.c admin/tools/trip_print.h admin/tools/trip_print.c
+clustat_CPPFLAGS = $(ADMIN_CPPFLAGS)
+clustat_LDADD = $(ADMIN_LIBS)
+
+clusvcadm_SOURCES = \
+	admin/tools/clusvcadm.c admin/tools/clusvcadm_drain.h admin/tools/clusvcadm_drain.c admin/tools/clusvcadm_dry.h \
+	admin/tools/clusvcadm_dry.c admin/tools/clusvcadm_run.h admin/tools/clusvcadm_run.c admin/tools/clusvcadm_why.h \
+	admin/tools/clusvcadm_why.c admin/tools/trip_print.h admin/tools/trip_print.c
+clusvcadm_CPPFLAGS = $(ADMIN_CPPFLAGS)
+clusvcadm_LDADD = $(ADMIN_LIBS)
+
+cman_tool_SOURCES = \
+	admin/tools/cman_args.h admin/tools/cman_args.c admin/tools/cman_tool.c
+cman_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
+cman_tool_LDADD = $(ADMIN_LIBS) $(NFT_LIBS)
+
+ccs_tool_SOURCES = \
+	admin/ccs_tool/ccs_tool.h admin/ccs_tool/ccs_tool.c admin/ccs_tool/ccs_tool_arbiter.h \
+	admin/ccs_tool/ccs_tool_arbiter.c admin/ccs_tool/ccs_tool_backup.c admin/ccs_tool/ccs_tool_change.c \
+	admin/ccs_tool/ccs_tool_check.c admin/ccs_tool/ccs_tool_create.c admin/ccs_tool/ccs_tool_desk.h \
+	admin/ccs_tool/ccs_tool_desk.c admin/ccs_tool/ccs_tool_diff.c admin/ccs_tool/ccs_tool_doc.h \
+	admin/ccs_tool/ccs_tool_doc.c admin/ccs_tool/ccs_tool_dry.c admin/ccs_tool/ccs_tool_edit.h \
+	admin/ccs_tool/ccs_tool_edit.c admin/ccs_tool/ccs_tool_editor.c admin/ccs_tool/ccs_tool_effective.c \
+	admin/ccs_tool/ccs_tool_history.c admin/ccs_tool/ccs_tool_list.h admin/ccs_tool/ccs_tool_list.c \
+	admin/ccs_tool/ccs_tool_nodes.c admin/ccs_tool/ccs_tool_ocf.h admin/ccs_tool/ccs_tool_ocf.c \
+	admin/ccs_tool/ccs_tool_path.h admin/ccs_tool/ccs_tool_path.c admin/ccs_tool/ccs_tool_rehearse.c \
+	admin/ccs_tool/ccs_tool_rm.c admin/ccs_tool/ccs_tool_rmlist.c admin/ccs_tool/ccs_tool_set.c \
+	admin/ccs_tool/ccs_tool_stale.c admin/ccs_tool/ccs_tool_update.c admin/ccs_tool/ccs_tool_upgrade.c
+ccs_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
+ccs_tool_LDADD = libadmin.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
+	libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
+
+hawser_rehearse_SOURCES = \
+	admin/review/rehearse.h admin/review/rehearse_corosync.c admin/review/rehearse_main.c admin/review/rehearse_services.c \
+	admin/review/rehearse_state.c
+hawser_rehearse_CPPFLAGS = $(ADMIN_CPPFLAGS)
+hawser_rehearse_LDADD = libccsmodel.la libccstext.la librgagents.la $(ADMIN_LIBS)
+
+TESTS += tests/cli/test_rehearsal.sh tests/cli/test_cman_tool_report.sh
+EXTRA_DIST += tests/cli/test_rehearsal.sh tests/cli/test_cman_tool_report.sh
+
+check_PROGRAMS += test_problems
+TESTS += test_problems
+test_problems_SOURCES = tests/unit/admin/test_problems.c
+test_problems_CPPFLAGS = $(ADMIN_CPPFLAGS)
+test_problems_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_problems_LDADD = $(ADMIN_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_cman_check
+TESTS += test_cman_check
+test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c
+test_cman_check_CPPFLAGS = $(ADMIN_CPPFLAGS)
+test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_cman_check_LDADD = $(ADMIN_LIBS) $(NFT_LIBS) $(CMOCKA_LIBS)

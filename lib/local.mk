@@ -16,6 +16,7 @@ libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c lib/core/clu_fe
 FENCE_PLAN_SOURCES = lib/core/clu_fence_plan.h lib/core/clu_fence_plan.c lib/core/clu_fence_device.h lib/core/clu_fence_device.c \
 	lib/core/clu_fence_traits.h lib/core/clu_fence_traits.c lib/core/clu_fence_reason.h lib/core/clu_fence_reason.c
 libclucore_la_SOURCES += $(FENCE_PLAN_SOURCES)
+libclucore_la_SOURCES += lib/core/clu_remedy.h lib/core/clu_remedy.c
 libclucore_la_LIBADD = libproto.la $(PROTOBUFC_LIBS) $(XML_LIBS)
 
 # Things of the operating system that daemons and tools share.
@@ -26,7 +27,7 @@ libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_tab
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)
 libclubase_la_SOURCES += lib/base/clu_capture.h lib/base/clu_capture.c lib/base/clu_clock.h lib/core/clu_hash.h lib/core/clu_advice.h lib/core/clu_release.h
 libclubase_la_SOURCES += lib/core/clu_heartbeat.h lib/base/mount_table.h lib/base/mount_table.c
-libclubase_la_SOURCES += lib/base/clu_metadata.h lib/base/clu_metadata.c
+libclubase_la_SOURCES += lib/base/clu_metadata.h lib/base/clu_metadata.c lib/base/clu_finding.h lib/base/clu_finding.c
 libclubase_la_SOURCES += lib/base/clu_spawn.h lib/base/clu_usage.h lib/base/clu_usage.c
 
 # The cluster's key, for daemons that speak TLS. OpenSSL only plays an earlier release of dlmd in the test.

@@ -181,7 +181,8 @@ static bool keeps_former_definition(const struct rg_svc *s)
 
 static void add_wait(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
 {
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
 
 	if (runs_on(s) && rg->cluster.maintenance)
@@ -193,7 +194,7 @@ static void add_wait(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
 	if (wait.len)
 		clu_buf_printf(why, "%s waits for %s", why->len ? "; it then" : "it", wait.data);
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 }
 
 /* s: as its owner has it; NULL: it is gone. */

@@ -98,7 +98,8 @@ static void s7_services_say_why(struct sim_world *w, unsigned node, struct rg *r
 	for (unsigned i = 0; i < rg->cluster.n_svcs && i < SIM_MAX_WAITS; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 		uint64_t us = since(w, &r->svc_waits[node][i], s->txn << 8 | (uint64_t)s->state, &w->node[node].d[SIM_RGM]);
-		struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+		struct clu_buf wait = CLU_BUF_INIT;
+		struct clu_remedy remedy = { 0 };
 
 		if (us < LONG_US || s->flags & RG_FLAG_FROZEN || s->gone)
 			continue;
@@ -107,7 +108,7 @@ static void s7_services_say_why(struct sim_world *w, unsigned node, struct rg *r
 		else if (rg_svc_waits(rg, s, &wait, &remedy) && !wait.len)
 			sim_fail(w, "S7: %s is %s and node %u names no reason", s->name, rg_state_name(s->state), node);
 		clu_buf_free(&wait);
-		clu_buf_free(&remedy);
+		clu_buf_free(&remedy.text);
 	}
 }
 

@@ -116,7 +116,7 @@ bool rg_helps_follower(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	return true;
 }
 
-bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *ret)
+bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_remedy *ret)
 {
 	const struct rg_svc *first = NULL;
 
@@ -126,7 +126,7 @@ bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, str
 		if (!o || o->state != RG_STARTED)
 			continue;
 		if (first && first->owner != o->owner) {
-			clu_buf_printf(ret, "clusvcadm -r %s -m %s", o->name, rg_cluster_node_name(c, first->owner));
+			clu_remedy_add(ret, CLU_DO_RELOCATE, o->name, rg_cluster_node_name(c, first->owner));
 			return true;
 		}
 		first = first ? first : o;

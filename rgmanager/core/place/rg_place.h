@@ -6,6 +6,7 @@
 #ifndef RG_PLACE_H
 #define RG_PLACE_H
 
+#include "clu_remedy.h"
 #include "rg_answer.h"
 #include "rg_cluster.h"
 #include "rg_domain.h"
@@ -31,7 +32,7 @@ const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not);
 
 /* Appends the command that gives a node to a service that has none. false: no command is known. */
-bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *ret);
+bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_remedy *ret);
 void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret); /* "is leaving" */
 
 /* Its start on that node waits for another service, which is appended to what. what may be NULL. */
@@ -144,7 +145,7 @@ bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s); /*
 const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */
-bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_buf *remedy);
+bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_remedy *remedy);
 
 /* The nodes' answers, for a started service (rg_able.c) */
 const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid); /* NULL: it is expected to run there */

@@ -180,9 +180,9 @@ bool rg_copy_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 /* ---- for people ---- */
 
-static void append_accept_loss(const struct rg_svc *s, struct clu_buf *remedy)
+static void append_accept_loss(const struct rg_svc *s, struct clu_remedy *remedy)
 {
-	clu_buf_printf(remedy, "clusvcadm -e %s -m NODE --accept-loss", s->name);
+	clu_remedy_add(remedy, CLU_DO_PROMOTE, s->name);
 }
 
 static bool waits_for_copy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what)
@@ -215,7 +215,7 @@ static bool waits_for_copy(const struct rg_cluster *c, const struct rg_svc *s, s
 	return true;
 }
 
-bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_buf *remedy)
+bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_remedy *remedy)
 {
 	const struct rg_sync *y = s->sync;
 
@@ -227,7 +227,7 @@ bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struc
 	}
 	if (s->state == RG_STARTED && y->confirmed && s->policy->mode == RG_STRICT && y->record.set.n == 1) {
 		clu_buf_str(what, "a standby that is in sync: it accepts no writes until then (replication=\"strict\")");
-		clu_buf_str(remedy, "bring a standby back, or set replication=\"sync\"");
+		clu_buf_str(&remedy->text, "bring a standby back, or set replication=\"sync\"");
 		return true;
 	}
 	if (!(s->state == RG_STARTED ? !y->confirmed || !y->record.set.n : rg_wants_to_start(s)) || !waits_for_copy(c, s, what))

@@ -176,7 +176,8 @@ static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	const struct rg_ticket *t = &c->tickets[0];
 	const struct rg_svc *s = rg_svc_find(&c->cluster, svc);
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	a.code = t->code;
 	a.owner = t->owner;
@@ -192,7 +193,7 @@ static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
 	}
 	rg_history_reply(rg, c, NULL, client, &a);
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 }
 
 void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)

@@ -129,37 +129,39 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
 {
 	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	if (s->state != RG_STARTED || !(s->flags & RG_FLAG_FROZEN) || s->noted || rg->corosync_gone ||
 		rg->cluster.maintenance || rg_ids_has(&rg->up, s->owner))
 		return false;
 	if (owner && owner->left_behind) {
 		clu_buf_printf(&wait, "rgmanager to be started on %s: it may still run there", rg_node_name(rg, s->owner));
-		clu_buf_printf(&remedy, "fence_node %s", rg_node_name(rg, s->owner));
+		clu_remedy_add(&remedy, CLU_DO_FENCE, rg_node_name(rg, s->owner));
 		o->why = (char *)"it is frozen, and was left running on a node that has left the cluster";
 		o->left_at = (uint32_t *)&s->owner;
 		o->n_left_at = 1;
 	} else {
 		clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
-		clu_buf_printf(&remedy, "clusvcadm -U %s", s->name);
+		clu_remedy_add(&remedy, CLU_DO_UNFREEZE, s->name);
 	}
-	if (wait.error || remedy.error) {
+	if (wait.error || remedy.text.error) {
 		clu_buf_free(&wait);
-		clu_buf_free(&remedy);
+		clu_buf_free(&remedy.text);
 		return false;
 	}
 	o->state = RG_STOPPED;
 	o->owner = 0;
 	o->last_owner = s->owner;
 	o->wait = wait.data;
-	o->remedy = remedy.data;
+	o->remedy = remedy.text.data;
 	return true;
 }
 
 void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
 {
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT, decision = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT, decision = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	hawser__rg_service_info__init(o);
 	o->has_reason = rg_decision_text(s, &decision);
@@ -191,11 +193,11 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		return;
 	if (rg_svc_waits(rg, s, &wait, &remedy)) {
 		o->wait = wait.data ? wait.data : (char *)"";
-		o->remedy = remedy.data ? remedy.data : (char *)"";
+		o->remedy = remedy.text.data ? remedy.text.data : (char *)"";
 		return;
 	}
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 }
 
 void rg_service_info_done(Hawser__RgServiceInfo *o)

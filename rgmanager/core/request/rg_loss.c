@@ -87,7 +87,8 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 {
 	const struct rg_svc *s = rg_svc_find(&c->cluster, was->name);
 	uint32_t from = place_of(&rg->cluster, was), to = place_of(&c->cluster, s);
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 	unsigned at = 0;
 
 	if (!s || from == to || (!from && !rg_is_spare(&rg->cluster, was)))
@@ -114,7 +115,7 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	}
 	f->m.why = (char *)clu_buf_text(&f->why);
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 	return true;
 }
 

@@ -31,6 +31,6 @@ uint64_t rg_tickets_deadline(const struct rg *rg);
 
 /* rg_wait.c */
 /* What a service waits for, and the command that ends it; false when for nothing. */
-bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy);
+bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy);
 
 #endif

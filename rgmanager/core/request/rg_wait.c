@@ -36,22 +36,22 @@ static const Hawser__FencedVictim *victim(const struct rg *rg, uint32_t nodeid)
 	return NULL;
 }
 
-static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_buf *remedy)
+static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	const Hawser__FencedVictim *v = victim(rg, nodeid);
 
 	clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, nodeid));
 	if (v && *v->why)
 		clu_buf_printf(wait, ": %s", v->why);
-	if (remedy->len)
+	if (remedy->text.len)
 		return;
 	if (v && *v->remedy)
-		clu_buf_str(remedy, v->remedy);
+		clu_remedy_add(remedy, CLU_DO_CONFIRM_OFF, rg_node_name(rg, nodeid));
 	else
-		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, nodeid));
+		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, nodeid));
 }
 
-static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_buf *remedy)
+static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		const struct rg_node *n = &rg->cluster.nodes[i];
@@ -70,33 +70,40 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_bu
 }
 
 /* Known from a disk only: it ends when each node where it may be active has said, or is known, to run nothing. */
-static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	for (unsigned i = 0; i < s->left_at.n; i++)
 		clu_buf_printf(wait, "%s%s", i ? ", " : "rgmanager to be started on ", rg_node_name(rg, s->left_at.id[i]));
 	clu_buf_printf(wait, ": %s", s->why);
-	clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, s->left_at.id[0]));
+	clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, s->left_at.id[0]));
+}
+
+static void remedy_of_update(struct clu_remedy *remedy, const char *with, const char *name)
+{
+	clu_remedy_add(remedy, CLU_DO_EDIT_CONFIG);
+	clu_buf_printf(&remedy->text, ", with %s%s", with, name);
 }
 
 /* A disable runs the stop again, so the agent comes first. */
-static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct clu_remedy *remedy)
 {
 	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false;
 
 	for (unsigned i = 0; i < s->left_at.n; i++) {
 		if (!rg_lack_at(s, s->left_at.id[i]))
 			continue;
-		clu_buf_printf(remedy, "%s %s", lacks ? " and" : "install the missing agent on",
+		clu_buf_printf(&remedy->text, "%s %s", lacks ? " and" : "install the missing agent on",
 			rg_node_name(rg, s->left_at.id[i]));
 		lacks = true;
 	}
-	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks ? ", then " : "", frozen ? "-U" : "-d", s->name);
+	clu_buf_str(&remedy->text, lacks ? ", then " : "");
+	clu_remedy_add(remedy, frozen ? CLU_DO_UNFREEZE : CLU_DO_DISABLE, s->name);
 	if (lacks && frozen)
-		clu_buf_printf(remedy, ", then clusvcadm -d %s", s->name);
+		clu_buf_printf(&remedy->text, ", then clusvcadm -d %s", s->name);
 }
 
 /* The disable is refused while a failed service may still run on top. */
-static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_remedy *remedy)
 {
 	const struct rg_svc *chain[REMEDY_STEPS_MAX];
 	unsigned n = 0;
@@ -106,7 +113,7 @@ static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct
 	while (n--) {
 		remedy_of_stop(rg, chain[n], remedy);
 		if (n)
-			clu_buf_str(remedy, ", then ");
+			clu_buf_str(&remedy->text, ", then ");
 	}
 }
 
@@ -116,7 +123,7 @@ static bool starts_by_itself(const struct rg_svc *s)
 }
 
 /* The command that starts the service which s waits for, directly or through others. */
-static void remedy_of_need(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+static void remedy_of_need(const struct rg *rg, const struct rg_svc *s, struct clu_remedy *remedy)
 {
 	for (unsigned n = 0; s && starts_by_itself(s) && n < REMEDY_STEPS_MAX; n++)
 		s = rg_awaited_service(&rg->cluster, s);
@@ -124,11 +131,12 @@ static void remedy_of_need(const struct rg *rg, const struct rg_svc *s, struct c
 		return;
 	if (s->state == RG_FAILED)
 		remedy_of_failed(rg, s, remedy);
-	clu_buf_printf(remedy, "%sclusvcadm -e %s", remedy->len ? ", then " : "", s->name);
+	clu_buf_str(&remedy->text, remedy->text.len ? ", then " : "");
+	clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 }
 
 /* The command that lets the claim's holder stop the resource. */
-static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited, struct clu_buf *remedy)
+static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited, struct clu_remedy *remedy)
 {
 	const struct rg_claim *e = rg_lasting_claim(&rg->cluster, awaited);
 	const struct rg_svc *o = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
@@ -137,18 +145,18 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited,
 	if (!e)
 		return;
 	if (!n || !n->present)
-		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, e->nodeid));
+		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, e->nodeid));
 	else if (!o || !rg_may_be_active_on(o, e->nodeid))
-		clu_buf_printf(remedy, "remove the cause that the log of %s names; its rgmanager repeats the stop",
+		clu_buf_printf(&remedy->text, "remove the cause that the log of %s names; its rgmanager repeats the stop",
 			rg_node_name(rg, e->nodeid));
 	else if (o->state == RG_FAILED)
 		remedy_of_failed(rg, o, remedy);
 	else if (rg_refusal(o))
-		clu_buf_printf(remedy, "ccs_tool update, with a corrected definition of %s", o->name);
+		remedy_of_update(remedy, "a corrected definition of ", o->name);
 	else if (rg_frozen_dependent(&rg->cluster, o))
-		clu_buf_printf(remedy, "clusvcadm -U %s", rg_frozen_dependent(&rg->cluster, o)->name);
+		clu_remedy_add(remedy, CLU_DO_UNFREEZE, rg_frozen_dependent(&rg->cluster, o)->name);
 	else
-		clu_buf_printf(remedy, "clusvcadm %s %s", o->flags & RG_FLAG_FROZEN ? "-U" : "-d", o->name);
+		clu_remedy_add(remedy, o->flags & RG_FLAG_FROZEN ? CLU_DO_UNFREEZE : CLU_DO_DISABLE, o->name);
 }
 
 const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_svc *s)
@@ -165,7 +173,7 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
 }
 
-static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	const struct rg_obstacle *o = rg_any_lost(&rg->cluster) ? NULL : rg_start_blocker(rg, s);
 
@@ -173,25 +181,27 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		return false;
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
 	if (o->kind == RG_ACTIVE_THERE)
-		clu_buf_printf(remedy, "on %s, unmount or remove it; findmnt and ip address show it",
+		clu_buf_printf(&remedy->text, "on %s, unmount or remove it; findmnt and ip address show it",
 			rg_node_name(rg, o->nodeid));
 	else
-		clu_buf_printf(remedy, "disable %s, stop that process on %s, copy its data if needed, then enable it",
+		clu_buf_printf(&remedy->text, "disable %s, stop that process on %s, copy its data if needed, then enable it",
 			s->name, rg_node_name(rg, o->nodeid));
 	return true;
 }
 
-static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct clu_remedy *remedy)
 {
 	uint32_t node = rg_only_failing_node(&rg->cluster, s);
 
-	if (node && rg_move_obstacle(s, node)->kind == RG_START_HAS_FAILED)
-		clu_buf_printf(remedy, "remove the cause, then clusvcadm -r %s -m %s", s->name, rg_node_name(rg, node));
-	else
-		clu_buf_printf(remedy, "clusvcadm --undrain %s", rg_node_name(rg, s->owner));
+	if (node && rg_move_obstacle(s, node)->kind == RG_START_HAS_FAILED) {
+		clu_buf_str(&remedy->text, "remove the cause, then ");
+		clu_remedy_add(remedy, CLU_DO_RELOCATE, s->name, rg_node_name(rg, node));
+	} else {
+		clu_remedy_add(remedy, CLU_DO_UNDRAIN, rg_node_name(rg, s->owner));
+	}
 }
 
-static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
 	const struct rg_claim *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
@@ -201,12 +211,12 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 		remedy_of_claim(rg, claim, remedy);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
-		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
+		remedy_of_update(remedy, "the corrected file", "");
 	}
 	return claim || rg_refusal(s);
 }
 
-bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	bool waiting = starts_by_itself(s);
 	struct clu_buf why_not = CLU_BUF_INIT;
@@ -216,7 +226,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		if (!waiting)
 			return false;
 		clu_buf_str(wait, "the end of maintenance mode");
-		clu_buf_str(remedy, "ccs_tool maintenance off");
+		clu_remedy_add(remedy, CLU_DO_END_MAINTENANCE);
 		return true;
 	}
 	if (s->noted) {
@@ -241,7 +251,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	if (s->state == RG_STARTED && s->local->fault.len) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault.data);
-		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
+		remedy_of_update(remedy, "the corrected file", "");
 		return true;
 	}
 	if (s->state == RG_STARTED && rg_drain_holds(&rg->cluster, s, &why_not)) {
@@ -255,7 +265,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	if (rg_slow_text(rg, s, wait)) {
 		if (s->state == RG_STARTING)
-			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+			clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
 		return true;
 	}
 	if (s->local->op.waits && rg_stop_waits_for(rg, s)) {
@@ -278,7 +288,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_str(wait, "quorum");
 	} else if (rg_switched_off(&rg->cluster)) {
 		clu_buf_str(wait, "cluster.conf to have no <rm disabled=\"1\"> any more: it runs no service");
-		clu_buf_str(remedy, "ccs_tool update, with a file without it");
+		remedy_of_update(remedy, "a file without it", "");
 	} else if (rg_any_lost(&rg->cluster)) {
 		waits_for_fencing(rg, wait, remedy);
 	} else if (rg_conf_wait(rg, conf_wait)) {
@@ -290,20 +300,20 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		const char *node = rg_node_name(rg, rg_unseen_services(rg));
 
 		clu_buf_printf(wait, "rgmanager to be started on %s: services run there, and this one may be among them", node);
-		clu_buf_printf(remedy, "fence_node %s", node);
+		clu_remedy_add(remedy, CLU_DO_FENCE, node);
 	} else if (rg->cluster.locked) {
 		clu_buf_str(wait, "the services to be unlocked");
-		clu_buf_str(remedy, "clusvcadm -u");
+		clu_remedy_add(remedy, CLU_DO_UNLOCK);
 	} else if (s->flags & RG_FLAG_FROZEN) {
 		clu_buf_str(wait, "it to be unfrozen");
-		clu_buf_printf(remedy, "clusvcadm -U %s", s->name);
+		clu_remedy_add(remedy, CLU_DO_UNFREEZE, s->name);
 	} else if (!rg_depend_met(&rg->cluster, s)) {
 		clu_buf_printf(wait, "%s to be started", rg_missing_dependency(&rg->cluster, s));
 		remedy_of_need(rg, s, remedy);
 	} else if (rg_is_paused(&rg->cluster, s)) {
 		clu_buf_printf(wait, "the end of a pause of %u s, since it has failed %u times in a row", rg_pause_ms(s) / 1000,
 			s->failures);
-		clu_buf_printf(remedy, "clusvcadm -e %s", s->name);
+		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 	} else if (rg_round_laggard(&rg->cluster, s->round)) {
 		clu_buf_printf(wait, "the preflight check of %s",
 			rg_node_name(rg, rg_round_laggard(&rg->cluster, s->round)->nodeid));

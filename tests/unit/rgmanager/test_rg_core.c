@@ -54,7 +54,8 @@ static void moves_only_after_fencing(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"d\""));
 	struct rg_svc *s;
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	w_boot_all(w, 3);
 	w_log_reset(w);
@@ -67,9 +68,9 @@ static void moves_only_after_fencing(void **state)
 	s = w_svc(w, 2, WEB);
 	assert_true(rg_svc_waits(w->core[2], s, &wait, &remedy));
 	assert_non_null(strstr(clu_buf_text(&wait), "n1 to be fenced: its BMC says: wrong password"));
-	assert_true(remedy.len > 0);
+	assert_true(remedy.text.len > 0);
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 	w_fenced(w, 1, "agent");
 	w_expect(w, WEB, RG_STARTED, 2);
 	assert_int_equal(w_svc(w, 2, WEB)->last_owner, 1);
@@ -348,7 +349,8 @@ static void node_that_just_came_back_is_not_asked_to_be_fenced(void **state)
 static void node_that_is_back_has_time_while_others_are_fenced(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"only2\""));
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	w_boot_all(w, 3);
 	w_victim(w, 3);
@@ -359,7 +361,7 @@ static void node_that_is_back_has_time_while_others_are_fenced(void **state)
 	assert_int_equal(w->fence_asked, 0);
 	assert_true(rg_svc_waits(w->core[1], w_svc(w, 1, WEB), &wait, &remedy));
 	assert_string_equal(clu_buf_text(&wait), "n2 to confirm that its services are stopped");
-	assert_string_equal(clu_buf_text(&remedy), "");
+	assert_string_equal(clu_buf_text(&remedy.text), "");
 	clu_buf_free(&wait);
 	/* Nor is a stop that takes long, as long as its rgmanager lives. */
 	w->hold_children = true;

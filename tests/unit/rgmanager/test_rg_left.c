@@ -53,7 +53,8 @@ static struct world *founded_anew(void)
 static void it_is_not_started_a_second_time(void **state)
 {
 	struct world *w = founded_anew();
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_remedy remedy = { 0 };
 
 	(void)state;
 	w_expect(w, WEB, RG_STARTED, 1);
@@ -62,11 +63,11 @@ static void it_is_not_started_a_second_time(void **state)
 	assert_true(rg_svc_waits(w->core[2], w_svc(w, 2, WEB), &wait, &remedy));
 	assert_non_null(strstr(clu_buf_text(&wait), "rgmanager to be started on n1"));
 	assert_non_null(strstr(clu_buf_text(&wait), "according to the state file of n2"));
-	assert_string_equal(clu_buf_text(&remedy), "fence_node n1");
+	assert_string_equal(clu_buf_text(&remedy.text), "fence_node n1");
 	assert_int_equal(rg_ops.weight(w->core[2]), 2);
 	assert_true(w_noted(w, 2, "\nfrozen 1 service:web\n"));
 	clu_buf_free(&wait);
-	clu_buf_free(&remedy);
+	clu_buf_free(&remedy.text);
 	w_free(w);
 }
 

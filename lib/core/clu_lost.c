@@ -47,6 +47,19 @@ bool clu_lost_is_off(const Hawser__FencedNews *news, uint32_t nodeid)
 	return done && done->standing && clu_lost_is_fencing(done->how);
 }
 
+bool clu_lost_awaits_only_storage(const Hawser__FencedNews *news, uint32_t nodeid)
+{
+	if (!news || !news->quorate || !news->n_victims)
+		return false;
+	for (size_t i = 0; i < news->n_victims; i++)
+		if (!news->victims[i]->off && !news->victims[i]->proven)
+			return false;
+	for (size_t i = 0; i < news->n_nodes; i++)
+		if (news->nodes[i]->nodeid == nodeid)
+			return news->nodes[i]->victim || news->nodes[i]->present;
+	return false;
+}
+
 /* NULL when the table is full. */
 static uint64_t *reported_seq(struct clu_lost *t, uint32_t nodeid)
 {

@@ -32,6 +32,12 @@ bool clu_lost_in_domain(const Hawser__FencedNews *news, uint32_t nodeid);
 bool clu_lost_is_off(const Hawser__FencedNews *news, uint32_t nodeid);
 
 /*
+ * Fencings are pending, but only for the storage servers: each victim is off, or is back in this partition. So is that node.
+ * None of them can act in another partition, though their earlier writes may still land.
+ */
+bool clu_lost_awaits_only_storage(const Hawser__FencedNews *news, uint32_t nodeid);
+
+/*
  * Is this `how` of a FencedDone a fencing? A node's return is none: it proves that the cluster software restarted, and
  * nothing about the programs that ran beside it.
  */

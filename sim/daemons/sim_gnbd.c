@@ -7,6 +7,7 @@
 
 #include "gnbd.pb-c.h"
 #include "recv_resume.h"
+#include "sim_copies.h"
 #include "sim_disk.h"
 #include "sim_news.h"
 #include "sim_shell.h"
@@ -15,6 +16,7 @@
 
 #define MS UINT64_C(1000)
 #define FENCE_FILE "/var/lib/hawser/gnbd_serv.fenced"
+#define SLOWEST_US (30000 * MS) /* of a write */
 #define SETTLED_US (20000 * MS) /* by then fenced's group knows of a server, and a sound disk has stored its list */
 
 /* One node at one server. */
@@ -174,7 +176,7 @@ static void fire_imports(struct sim_world *w, struct sim_event *e)
 		if (c == e->node || !w->node[c].power || w->node[c].hung || i->lands_us > w->now_us)
 			continue;
 		if (i->connected)
-			i->lands_us = w->now_us + (!w->calm && sim_chance(w, 300) ? sim_rnd(w, 30000 * MS) : MS);
+			i->lands_us = w->now_us + (!w->calm && sim_chance(w, 300) ? sim_rnd(w, SLOWEST_US) : MS);
 		else if (!i->login && w->node[c].side == n->side)
 			log_in(w, e->node, c);
 	}
@@ -205,6 +207,25 @@ static void answer(struct sim_world *w, unsigned node, const struct clu_action *
 	hawser__gnbd_answer__free_unpacked(m, NULL);
 }
 
+/* The disk of a primary is its mirror. That holds every write while a standby that it waits for is down. */
+static bool mirror_holds_writes(struct sim_world *w, unsigned node)
+{
+	if (!w->copies || w->copies->copy[node].strict || !sim_resource_active(w, node, SIM_STORE))
+		return false;
+	for (unsigned i = 1; i <= w->n_nodes; i++)
+		if (w->copies->copy[node].standbys & SIM_BIT(i) && !sim_copy_runs(w, i))
+			return true;
+	return false;
+}
+
+static void fire_cut(struct sim_world *w, struct sim_event *e)
+{
+	if (mirror_holds_writes(w, e->node))
+		sim_for_daemon(w, 500 * MS, fire_cut, &w->node[e->node], SIM_GNBD, NULL, 0)->id = e->id;
+	else
+		say(w, e->node, 0, GNBD_SAID_CUT, e->id, NULL, 0);
+}
+
 void sim_gnbd_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 {
 	struct server *s = &w->gnbd->at[node];
@@ -219,7 +240,10 @@ void sim_gnbd_act(struct sim_world *w, unsigned node, const struct clu_action *a
 		i->refused = true;
 		i->connected = false;
 		i->login = 0;
-		say(w, node, i->lands_us, GNBD_SAID_CUT, a->u.device.id, NULL, 0);
+		if (i->boot && mirror_holds_writes(w, node))
+			sim_for_daemon(w, SLOWEST_US, fire_cut, &w->node[node], SIM_GNBD, NULL, 0)->id = a->u.device.id;
+		else
+			say(w, node, i->lands_us, GNBD_SAID_CUT, a->u.device.id, NULL, 0);
 	} else if (what == GNBD_ASK_ALLOW) {
 		s->from[node_named(w, a->u.device.data)].refused = false;
 	} else if (what == GNBD_ASK_ADMIT) {

@@ -318,6 +318,9 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 	case HAWSER__FDOM_KIND__FDOM_STORAGE:
 		fdom_on_storage(d, msg->from, m);
 		break;
+	case HAWSER__FDOM_KIND__FDOM_OFF:
+		fdom_on_off(d, m);
+		break;
 	case HAWSER__FDOM_KIND__FDOM_CUT_OFF:
 		fdom_on_cut_off(d, m);
 		break;

@@ -63,6 +63,7 @@ void fdom_services_view(struct fdom *d, const struct clu_view *v);
 void fdom_storage_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done);
 void fdom_on_cut_off(struct fdom *d, const Hawser__FdomMessage *m);
 void fdom_storage_left(struct fdom_node *n, enum clu_left how); /* before anything else of n changes */
+void fdom_on_off(struct fdom *d, const Hawser__FdomMessage *m);
 void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 
 #endif

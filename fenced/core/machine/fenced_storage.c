@@ -10,6 +10,9 @@
  * A victim's return and fence_node prove that the victim writes no more, but not that its earlier writes have landed. So where
  * there are servers, the victim keeps such a proof until a member has all reports and says CUT_OFF. The reports are no
  * replicated state: only that message releases the victim.
+ *
+ * A server's disk may be a mirror that holds writes until the victim is known to be off. So the master announces that with OFF
+ * while it waits (clu_lost_awaits_only_storage()).
  */
 #include <string.h>
 
@@ -56,6 +59,8 @@ void fdom_storage_view(struct fdom *d)
 
 	if (serves(d) || (self && (self->serves || self->served)))
 		d->local.storage.due = true;
+	for (unsigned i = 0; i < d->domain.n_nodes; i++)
+		d->domain.nodes[i].local->v.off_sent = false;
 }
 
 void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
@@ -136,6 +141,27 @@ static void send_cut_off(struct fdom *d, const struct fdom_node *n)
 	n->local->v.cut_off_sent = true;
 }
 
+void fdom_on_off(struct fdom *d, const Hawser__FdomMessage *m)
+{
+	const struct fdom_node *n = fdom_find(d, m->nodeid);
+
+	if (n && n->v.state != FDOM_V_NONE && n->v.seq == m->victim_seq)
+		n->local->v.off = d->changed = true;
+}
+
+static void send_off(struct fdom *d, const struct fdom_node *n)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+
+	if (n->local->v.success.how == FDOM_H_NONE || n->local->v.off_sent || d->domain.proto < FDOM_PROTO_REPORT)
+		return;
+	m.kind = HAWSER__FDOM_KIND__FDOM_OFF;
+	m.nodeid = n->nodeid;
+	m.victim_seq = n->v.seq;
+	fdom_send(d, &m);
+	n->local->v.off_sent = true;
+}
+
 void fdom_storage_progress(struct fdom *d)
 {
 	if (d->local.storage.look_ms && d->now_ms >= d->local.storage.look_ms)
@@ -154,6 +180,7 @@ void fdom_storage_progress(struct fdom *d)
 	}
 	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
 		fdom_confirm(d, &d->domain.nodes[i]);
+		send_off(d, &d->domain.nodes[i]);
 		send_cut_off(d, &d->domain.nodes[i]);
 	}
 }

@@ -31,6 +31,7 @@ struct fdom_victim_local {
 	uint64_t seen_ms; /* since when we know it as a victim */
 	bool lease_over; /* we have confirmed its reset */
 	bool cut_off_sent;
+	bool off, off_sent; /* FDOM_OFF */
 	bool gone_sent;
 	bool begun; /* we sent START, its outcome is not delivered yet */
 	struct fdom_done success; /* of our agents, until DONE is sent (fenced_confirm.c); how = NONE: there is none */

@@ -54,6 +54,7 @@ static void news_victim(const struct fdom *d, struct news *w, const struct fdom_
 	v->fencer = n->v.fencer;
 	v->seq = n->v.seq;
 	v->proven = n->v.proof.how != FDOM_H_NONE;
+	v->off = n->local->v.off;
 	v->turn_in_ms = (uint32_t)(fdom_verdict(d, n, FDOM_STAGE_ATTEMPT).own_turn_ms - d->now_ms);
 	if (!w->n.victim_now && (n->v.state == FDOM_V_FENCING || n->v.state == FDOM_V_FAILED))
 		w->n.victim_now = n->nodeid;

@@ -4,6 +4,7 @@
 static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_ANSWERS] = 8,
 	[RG_F_ONLY_COPY] = 8,
+	[RG_F_LOST_ARE_OFF] = 8,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

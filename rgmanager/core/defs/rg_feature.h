@@ -9,6 +9,7 @@ enum rg_feature {
 	/* version 8 */
 	RG_F_ANSWERS, /* each node's answer for a service is replicated, and placement uses it */
 	RG_F_ONLY_COPY, /* an enable names the first primary if the other copies are empty */
+	RG_F_LOST_ARE_OFF, /* a primary drops a standby that is off, while its fencing waits for a storage server */
 	RG_NFEATURES
 };
 

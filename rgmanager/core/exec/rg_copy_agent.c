@@ -64,6 +64,16 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 	add_nodes(rg, env, "standbys", standbys ? standbys : &recorded);
 }
 
+void rg_lineage_env(const struct rg_svc *s, struct rg_agent_env *env)
+{
+	char lineage[24];
+
+	if (!s->sync || !s->sync->confirmed)
+		return;
+	snprintf(lineage, sizeof(lineage), "%" PRIu64, s->sync->record.lineage);
+	rg_agent_env_add(env, "lineage", lineage);
+}
+
 /* "WORD NUMBER". The text ends after the word then. */
 static bool split_pair(char *text, uint64_t *ret)
 {

@@ -45,6 +45,7 @@ bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct
 /* rg_copy_agent.c */
 uint64_t rg_last_offset_read(const char *output); /* of `demote`; 0: it has printed none */
 struct rg_ids rg_standbys(const struct rg_sync *y); /* the set without the primary */
+void rg_lineage_env(const struct rg_svc *s, struct rg_agent_env *env); /* for what is nested in a replicated resource */
 /* For a resource that has a role. standbys: NULL for those of the record. */
 void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i, const struct rg_ids *standbys,
 	struct rg_agent_env *env);

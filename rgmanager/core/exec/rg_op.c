@@ -36,6 +36,8 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 
 	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) == 0 && i->role)
 		rg_copy_env(rg, s, i, call->standbys, &env);
+	else if (env.list)
+		rg_lineage_env(s, &env);
 	if (!env.list || env.nomem) {
 		rg_agent_env_done(&env);
 		rg->error = -ENOMEM;

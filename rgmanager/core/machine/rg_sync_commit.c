@@ -42,6 +42,8 @@ void rg_syncs_view(struct rg *rg, const struct clu_view *v)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_sync *y = rg->cluster.svcs[i]->sync;
 
+		if (y)
+			y->lost_are_off = false;
 		for (unsigned k = 0; y && k < v->n_left; k++)
 			forget_node(y, v->left[k].nodeid);
 		for (unsigned k = 0; y && k < v->n_joined; k++)
@@ -129,6 +131,8 @@ void rg_apply_sync(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg->stats.ignored++;
 	} else if (m->code == RG_S_POSITION) {
 		rg_election_position(s, copy, rg_position_load(m->position));
+	} else if (m->code == RG_S_LOST_ARE_OFF) {
+		y->lost_are_off = m->standing && m->number == rg->cluster.view_no && rg_has(&rg->cluster, RG_F_LOST_ARE_OFF);
 	} else if (m->code == RG_S_DISK) {
 		copy->told = true;
 		copy->has_record = r.lineage != 0;
@@ -158,10 +162,13 @@ static bool all_answered(const struct rg_sync *y)
 	return true;
 }
 
-/* No node outside of this group can promote a copy. */
-static bool is_only_group(const struct rg_cluster *c)
+/*
+ * No node outside of this group can promote a copy. A node that is off cannot. The end of its fencing may wait for its last write
+ * to an export of this very service, and that write for the next record.
+ */
+static bool is_only_group(const struct rg_cluster *c, const struct rg_sync *y)
 {
-	return rg_quorum_is_confirmed(c) && !rg_any_lost(c);
+	return rg_quorum_is_confirmed(c) && (!rg_any_lost(c) || y->lost_are_off);
 }
 
 bool rg_sync_advance(struct rg *rg, struct rg_sync *y)
@@ -171,7 +178,7 @@ bool rg_sync_advance(struct rg *rg, struct rg_sync *y)
 	/* Others may go on meanwhile. */
 	if (!c->quorate)
 		y->confirmed = y->in_force = false;
-	if (!y->record.lineage || !is_only_group(c) || !rg_sync_all_told(c, y))
+	if (!y->record.lineage || !is_only_group(c, y) || !rg_sync_all_told(c, y))
 		return false;
 	y->confirmed = y->confirmed || (!rg_sync_awaited(y) && !rg_unheard_copy(c, y));
 	if (!y->confirmed || !all_answered(y))

@@ -147,6 +147,7 @@ static void sync_save(const struct rg_svc *s, struct clu_buf *ret)
 	m.confirmed = y->confirmed;
 	m.witnessed = y->witnessed;
 	m.in_force = y->in_force;
+	m.lost_are_off = y->lost_are_off;
 	m.rewrite = y->rewrite;
 	m.drop = y->drop;
 	m.elected_txn = y->elected_txn;
@@ -189,6 +190,7 @@ static int sync_load(struct rg_cluster *c, const Hawser__RgSync *m)
 		.confirmed = m->confirmed,
 		.witnessed = m->witnessed,
 		.in_force = m->in_force,
+		.lost_are_off = m->lost_are_off,
 		.rewrite = m->rewrite,
 		.drop = m->drop,
 		.elected_txn = m->elected_txn,

@@ -15,6 +15,7 @@ enum rg_sync_code {
 	RG_S_SLOW, /* it has seen this record, and still writes */
 	RG_S_FAILED, /* it has seen this record, and cannot write */
 	RG_S_POSITION,
+	RG_S_LOST_ARE_OFF, /* standing: whether they are; number: the view that is meant */
 };
 
 void rg_sync_record_save(const struct rg_sync_record *r, const char *svc, Hawser__RgSyncRecord *ret);

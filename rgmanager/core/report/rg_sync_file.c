@@ -142,12 +142,25 @@ static void say(struct rg *rg, const struct rg_svc *s, enum rg_sync_code code, c
 	if (r) {
 		rg_sync_record_save(r, "", &record);
 		m.record = &record;
-	} else {
+	} else if (at) {
 		rg_position_save(at, &position);
 		m.position = &position;
+	} else {
+		m.standing = !s->sync->lost_are_off;
+		m.number = rg->cluster.view_no;
 	}
 	rg->sync.under_way++;
 	rg_send(rg, &m);
+}
+
+static bool lost_are_off(const struct rg *rg)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].lost && !clu_lost_awaits_only_storage(rg->fence, c->nodes[i].nodeid))
+			return false;
+	return rg_any_lost(c) && !rg_fence_is_behind(rg) && rg_has(c, RG_F_LOST_ARE_OFF);
 }
 
 /* Whatever the group does not know yet. */
@@ -171,6 +184,8 @@ static void report(struct rg *rg, const struct rg_svc *s)
 	}
 	if (at && !rg_position_equal(at, &known->at))
 		say(rg, s, RG_S_POSITION, NULL, at);
+	if (s->sync->record.primary == rg->self && s->sync->lost_are_off != lost_are_off(rg))
+		say(rg, s, RG_S_LOST_ARE_OFF, NULL, NULL);
 }
 
 void rg_sync_file_act(struct rg *rg)

@@ -64,6 +64,7 @@ struct rg_sync {
 	bool in_force; /* the record is final, and no node can act on an older one */
 	bool rewrite; /* the next record is due; that cancels a join */
 	bool drop; /* the primary has asked to go on alone */
+	bool lost_are_off; /* by the primary's fenced, since the last view: their fencing waits only for storage servers */
 	uint64_t elected_txn; /* the start for which the primary was chosen; 0: this group has chosen none */
 	uint64_t floor; /* newer than the record's */
 	uint32_t floor_moves; /* counts towards RG_FLOOR_MOVES */

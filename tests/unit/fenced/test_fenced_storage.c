@@ -80,6 +80,18 @@ static void a_slow_server_is_waited_for(void **state)
 	assert_string_equal(fw_last(&w, 3, VICTIM)->how, "agent");
 }
 
+static void each_member_learns_that_the_victim_is_off(void **state)
+{
+	assert_false(fw_victim(&w, SERVER, VICTIM)->off);
+	power_is_off_and_the_server_is_waited_for();
+	assert_true(fw_victim(&w, SERVER, VICTIM)->off);
+	cut_off(VICTIM);
+	fw_start(&w, VICTIM);
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+	fw_crash(&w, VICTIM);
+	assert_false(fw_victim(&w, SERVER, VICTIM)->off);
+}
+
 static void a_report_counts_for_one_failure(void **state)
 {
 	cut_off(VICTIM);
@@ -332,6 +344,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		CASE(a_slow_server_is_waited_for),
+		CASE(each_member_learns_that_the_victim_is_off),
 		CASE(a_report_counts_for_one_failure),
 		CASE(numbers_of_another_state_do_not_count),
 		CASE(the_server_ends),

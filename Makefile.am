@@ -78,6 +78,7 @@ include agents/resource/local.mk
 include agents/postgres/local.mk
 include agents/lvs/local.mk
 include admin/local.mk
+include admin/hawser/local.mk
 include conf/local.mk
 include doc/guide/local.mk
 include tests/unit/local.mk

@@ -50,8 +50,11 @@ cman_tool_SOURCES = \
 cman_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
 cman_tool_LDADD = $(ADMIN_LIBS) $(NFT_LIBS)
 
-ccs_tool_SOURCES = \
-	admin/ccs_tool/ccs_tool.h admin/ccs_tool/ccs_tool.c admin/ccs_tool/ccs_tool_arbiter.h \
+# hawser(8) changes cluster.conf with the same code.
+noinst_LTLIBRARIES += libccstool.la
+libccstool_la_CPPFLAGS = $(ADMIN_CPPFLAGS)
+libccstool_la_SOURCES = \
+	admin/ccs_tool/ccs_tool.h admin/ccs_tool/ccs_tool_arbiter.h \
 	admin/ccs_tool/ccs_tool_arbiter.c admin/ccs_tool/ccs_tool_backup.c admin/ccs_tool/ccs_tool_change.c \
 	admin/ccs_tool/ccs_tool_check.c admin/ccs_tool/ccs_tool_create.c admin/ccs_tool/ccs_tool_desk.h \
 	admin/ccs_tool/ccs_tool_desk.c admin/ccs_tool/ccs_tool_diff.c admin/ccs_tool/ccs_tool_doc.h \
@@ -62,8 +65,9 @@ ccs_tool_SOURCES = \
 	admin/ccs_tool/ccs_tool_path.h admin/ccs_tool/ccs_tool_path.c admin/ccs_tool/ccs_tool_rehearse.c \
 	admin/ccs_tool/ccs_tool_rm.c admin/ccs_tool/ccs_tool_rmlist.c admin/ccs_tool/ccs_tool_set.c \
 	admin/ccs_tool/ccs_tool_stale.c admin/ccs_tool/ccs_tool_update.c admin/ccs_tool/ccs_tool_upgrade.c
+ccs_tool_SOURCES = admin/ccs_tool/ccs_tool.c
 ccs_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
-ccs_tool_LDADD = libadmin.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
+ccs_tool_LDADD = libccstool.la libadmin.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
 	libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 
 hawser_rehearse_SOURCES = \

@@ -5,6 +5,9 @@ LVS_INCLUDES = $(LVS_FOLDERS:%=-I$(srcdir)/agents/lvs/%)
 LVS_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES) -I$(srcdir)/agents/resource
 LVS_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS) $(NFT_CFLAGS) $(GNUTLS_CFLAGS)
 
+PULSE_CORE_SOURCES = agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_core_priv.h \
+	agents/lvs/core/pulse_core_decide.c agents/lvs/core/pulse_core_jobs.c agents/lvs/core/pulse_core_partner.c \
+	agents/lvs/core/pulse_core_status.c
 noinst_LTLIBRARIES += liblvscore.la liblvscheck.la liblvsask.la liblvskey.la
 liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h agents/lvs/core/lvs_conf.h \
 	agents/lvs/core/lvs_conf_diff.c agents/lvs/core/lvs_conf_value.c agents/lvs/core/lvs_core.c agents/lvs/core/lvs_core.h \
@@ -12,7 +15,7 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/core/lvs_core_real.c agents/lvs/core/lvs_core_table.c agents/lvs/core/lvs_names.c agents/lvs/core/lvs_names.h \
 	agents/lvs/core/lvs_probes.c agents/lvs/core/lvs_probes.h agents/lvs/core/lvs_table.c agents/lvs/core/lvs_table.h \
 	agents/lvs/core/lvs_weight.h agents/lvs/core/nanny_core.c agents/lvs/core/nanny_core.h agents/lvs/config/fos_conf.c \
-	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c \
+	agents/lvs/config/fos_conf.h $(PULSE_CORE_SOURCES) agents/lvs/core/pulse_heartbeat.c \
 	agents/lvs/core/pulse_fitness.c agents/lvs/core/pulse_fitness.h agents/lvs/core/pulse_survey.c agents/lvs/core/pulse_survey.h \
 	agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \

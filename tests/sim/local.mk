@@ -85,12 +85,13 @@ hasim_pair_SOURCES = tests/sim/hasim_pair_main.c $(SIM_PAIR_SOURCES)
 hasim_pair_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
 hasim_pair_LDADD = $(SIM_PAIR_LIBS)
 hasim_pair_bugs_SOURCES = $(hasim_pair_SOURCES)
-nodist_hasim_pair_bugs_SOURCES = planted/pulse_core.c
-hasim_pair_bugs_CPPFLAGS = $(SIM_PAIR_CPPFLAGS) -I$(srcdir)/tests/sim
+PULSE_PLANTED_SOURCES = planted/pulse_core.c planted/pulse_core_decide.c planted/pulse_core_jobs.c planted/pulse_core_partner.c
+nodist_hasim_pair_bugs_SOURCES = $(PULSE_PLANTED_SOURCES)
+hasim_pair_bugs_CPPFLAGS = $(SIM_PAIR_CPPFLAGS) -I$(srcdir)/tests/sim -include stdlib.h
 hasim_pair_bugs_LDADD = $(SIM_PAIR_LIBS)
-planted/pulse_core.c: tests/sim/mutate.awk tests/sim/pulse_bugs.mutations agents/lvs/core/pulse_core.c
+$(PULSE_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/pulse_bugs.mutations $(PULSE_CORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/pulse_bugs.mutations \
-		$(srcdir)/agents/lvs/core/pulse_core.c >$@.new && mv $@.new $@
-CLEANFILES += planted/pulse_core.c
+		$(srcdir)/agents/lvs/core/$(@F) >$@.new && mv $@.new $@
+CLEANFILES += $(PULSE_PLANTED_SOURCES)
 TESTS += tests/sim/pair.sh
 EXTRA_DIST += tests/sim/pair.sh tests/sim/pulse_bugs.mutations

@@ -13,7 +13,6 @@
 
 #define NOT_RUNNING 3
 #define CHECK_ROUNDS 6 /* of the survey, until lvsd's checks have failed */
-#define SHORT_HEARTBEAT 48
 #define STEPS_AT_ONE_TIME 1000
 
 static unsigned chance(struct sim_pair *w, unsigned below)
@@ -141,7 +140,7 @@ static void transmit(struct sim_pair *w, unsigned from, const struct clu_action 
 	struct clu_buf bytes = CLU_BUF_INIT;
 	unsigned before = w->n_wire;
 
-	clu_buf_append(&bytes, a->u.device.data, w->short_heartbeats ? SHORT_HEARTBEAT : a->u.device.len);
+	clu_buf_append(&bytes, a->u.device.data, a->u.device.len);
 	lvs_key_sign(&w->key, &bytes);
 	p.len = bytes.len;
 	memcpy(p.bytes, bytes.data, p.len);

@@ -66,7 +66,6 @@ struct sim_pair {
 	struct sim_packet wire[SIM_PAIR_PACKETS];
 	unsigned n_wire, loss_percent;
 	bool cut[PULSE_CHANNELS], deaf[2];
-	bool short_heartbeats; /* without the reach, as an older release sends and reads them */
 	bool network; /* NAT between a gateway and real servers; the private heartbeat uses the servers' network */
 	bool inside_clients; /* the servers' network has a floating_address too */
 	bool dead_servers[SIM_PAIR_SERVERS];

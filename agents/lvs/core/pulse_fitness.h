@@ -42,7 +42,7 @@ enum pulse_beacon {
 	PULSE_NBEACONS
 };
 
-/* What a heartbeat tells. Older releases send and compare the health alone. */
+/* What a heartbeat tells. */
 struct pulse_fitness {
 	enum pulse_health health;
 	struct pulse_reach reach;

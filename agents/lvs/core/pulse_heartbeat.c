@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * The bytes of a heartbeat: "HWP1", state, health, flags, a spare byte, five numbers of 64 bits. Then the router's reach, which
- * older releases neither send nor read. Bytes behind are ignored.
- */
+/* The bytes of a heartbeat. Those after struct wire are ignored. */
 #include "config.h"
 
 #include "pulse_core.h"
 
 #include <endian.h>
 #include <errno.h>
-#include <stddef.h>
 #include <string.h>
 
 #define MAGIC "HWP1"
@@ -74,13 +70,13 @@ static int read_piranha(const void *data, struct pulse_heartbeat *ret)
 
 int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *ret)
 {
-	struct wire w = { .plan = 0 };
+	struct wire w;
 
 	if (len == sizeof(uint32_t))
 		return read_piranha(data, ret);
-	if (len < offsetof(struct wire, plan))
+	if (len < sizeof(w))
 		return -EBADMSG;
-	memcpy(&w, data, len < sizeof(w) ? offsetof(struct wire, plan) : sizeof(w));
+	memcpy(&w, data, sizeof(w));
 	if (memcmp(w.magic, MAGIC, sizeof(w.magic)) || w.state >= PULSE_NSTATES || w.health >= PULSE_NHEALTHS)
 		return -EBADMSG;
 	*ret = (struct pulse_heartbeat){

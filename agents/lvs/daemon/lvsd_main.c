@@ -312,36 +312,11 @@ static bool reads_another_file(const struct lvsd_opts *o)
 	int r = lvsd_ask(o->name, "file", LVSD_CLIENT_MS, &answer);
 	bool other;
 
-	if (r == -EPROTONOSUPPORT)
-		r = lvsd_ask(o->name, "status", LVSD_CLIENT_MS, &answer);
 	if (r < 0)
 		return false;
 	other = strcmp(o->conf_file, member(answer, "file")) != 0;
 	json_decref(answer);
 	return other;
-}
-
-/* In place of a daemon of an older release, which judges no file. Prints why it is refused. */
-static bool is_usable(const struct lvsd_opts *o)
-{
-	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
-	struct lvs_director *d = NULL;
-	struct lvs_conf *conf = NULL;
-	int r = lvsd_load(o, &conf, &errs, &warns);
-
-	if (r >= 0)
-		r = lvs_director_open(o->director, o->name, &d, &errs);
-	if (r >= 0) {
-		r = d->ops->check(o->conf_file, conf, &errs);
-		d->ops->close(d);
-	}
-	if (r < 0)
-		fprintf(stderr, "%slvsd: \"%s\": the configuration is refused; the earlier one goes on\n", clu_buf_text(&errs),
-			o->name);
-	lvs_conf_free(conf);
-	clu_buf_free(&errs);
-	clu_buf_free(&warns);
-	return r >= 0;
 }
 
 /* A new daemon adopts the table of the one that reads another file. */
@@ -352,14 +327,12 @@ static int replace_daemon(const struct lvsd_opts *o)
 
 	if (r >= 0 && tell_verdict(o, answer, false) != LVSD_OK)
 		return LVSD_FAILED;
-	if (r == -EPROTONOSUPPORT && !is_usable(o))
-		return LVSD_FAILED;
-	if (r >= 0 || r == -EPROTONOSUPPORT)
+	if (r >= 0)
 		r = lvsd_run_kill(o->pidfile);
 	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : do_run(o, false, false);
 }
 
-/* A daemon of an older release gives no verdict, nor one that is known by its pid file alone. */
+/* A daemon that is known by its pid file alone gives no verdict. */
 static int signal_reload(const struct lvsd_opts *o, pid_t pid)
 {
 	if (pid < 0 || kill(pid, SIGHUP) < 0) {
@@ -380,7 +353,7 @@ static int do_reload(const struct lvsd_opts *o, bool file_given)
 	if (file_given && reads_another_file(o))
 		return replace_daemon(o);
 	r = lvsd_ask(o->name, "reload", LVSD_CHANGE_MS, &answer);
-	if (r == -EPROTONOSUPPORT || (r == -ECONNREFUSED && lvsd_run_holder(o->pidfile) > 0))
+	if (r == -ECONNREFUSED && lvsd_run_holder(o->pidfile) > 0)
 		return signal_reload(o, lvsd_run_holder(o->pidfile));
 	while (r >= 0 && json_is_true(json_object_get(answer, "pending"))) {
 		json_decref(answer);

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * The daemon's side of lvsd_status.h. Upgrades need this socket beside the shell's admin socket. An older console that still
- * runs finds routers by its file, an older lvsadm that watches or waits asks only here, and the oldest daemons have no other.
- */
+/* The daemon's side of lvsd_status.h. The console finds routers by this socket's file. */
 #include "config.h"
 
 #include "lvsd_status.h"

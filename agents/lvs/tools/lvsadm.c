@@ -102,10 +102,6 @@ static int sample(const struct options *o, json_t **ret)
 	size_t i, k;
 	int r = lvsd_ask(o->name, "status", LVSD_CLIENT_MS, &status);
 
-	if (r >= 0 && !json_object_get(status, "removed")) {
-		json_decref(status);
-		r = -EPROTONOSUPPORT;
-	}
 	if (r < 0)
 		return lvsd_ask_failed("lvsadm", o->name, r, LVSD_CLIENT_MS);
 	rows = json_array();

@@ -96,12 +96,7 @@ int lvsd_ask_json(const char *name, json_t *request, unsigned limit_ms, json_t *
 {
 	char *text = request ? json_dumps(request, JSON_COMPACT) : NULL;
 	int r = text ? lvsd_ask(name, text, limit_ms, ret) : -EINVAL;
-	json_t *probe = NULL;
 
-	/* An older release closes the connection at a request of 64 bytes or more. */
-	if ((r == -ECONNRESET || r == -EBADMSG) && lvsd_ask(name, "file", LVSD_CLIENT_MS, &probe) == -EPROTONOSUPPORT)
-		r = -EPROTONOSUPPORT;
-	json_decref(probe);
 	free(text);
 	json_decref(request);
 	return r;
@@ -127,9 +122,6 @@ int lvsd_ask_failed(const char *program, const char *name, int error, unsigned l
 	else if (error == -ETIMEDOUT)
 		fprintf(stderr, "%s: \"%s\" does not answer within %u s (stopped or overloaded); look at its log, end it"
 			" with \"lvsd --stop\"\n", program, name, limit_ms / 1000);
-	else if (error == -EPROTONOSUPPORT)
-		fprintf(stderr, "%s: \"%s\" was started by an older release, which does not know this request; restart or move"
-			" it first\n", program, name);
 	else
 		fprintf(stderr, "%s: \"%s\" cannot be asked: %s%s\n", program, name, strerror(-error),
 			error == -EACCES ? "; only root may" : "");

@@ -12,7 +12,7 @@
  *   dry-run        with file, inline: ok, why, warnings, changes
  *   set            with server and virtual, mode, weight: ok, why
  *
- * Older daemons know the first two only, and answer the others with "error".
+ * An unknown request is answered with "error".
  *
  * The shell's admin socket "hawser-lvsd-NAME" (clu_client.h) takes the same requests as JSON objects: status from viewers,
  * set from operators, all from administrators. Its subscribers get {"changed":true}.

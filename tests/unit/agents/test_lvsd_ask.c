@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The tools' requests to an lvsd of an older release, and to a busy one. */
+/* The tools' requests to a busy lvsd. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -20,20 +20,6 @@
 #include <unistd.h>
 
 #include "lvsd_status.h"
-
-/* It knows none of the new requests, and hangs up on one that fills its buffer. */
-static void __attribute__((noreturn)) be_old_daemon(int listener)
-{
-	static const char unknown[] = "{\"error\":\"unknown request\"}";
-
-	for (int fd; (fd = accept(listener, NULL, NULL)) >= 0; close(fd)) {
-		char request[64] = "";
-
-		if (read(fd, request, sizeof(request) - 1) > 0 && strchr(request, '\n'))
-			(void)send(fd, unknown, strlen(unknown), MSG_NOSIGNAL);
-	}
-	_exit(1);
-}
 
 static void __attribute__((noreturn)) be_slow_daemon(int listener)
 {
@@ -74,13 +60,6 @@ static int ask(void (*be_daemon)(int listener), json_t *request, unsigned limit_
 	return r;
 }
 
-static void test_long_request_finds_the_daemon_too_old(void **state)
-{
-	json_t *request = json_pack("{s:s, s:s}", "request", "dry-run", "file", "/etc/sysconfig/ha/another-folder/lvs.cf");
-
-	assert_int_equal(ask(be_old_daemon, request, 60000), -EPROTONOSUPPORT);
-}
-
 static void test_acknowledged_request_gets_more_time(void **state)
 {
 	assert_int_equal(ask(be_slow_daemon, json_pack("{s:s}", "request", "status"), LVSD_CLIENT_MS), 0);
@@ -89,7 +68,6 @@ static void test_acknowledged_request_gets_more_time(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_long_request_finds_the_daemon_too_old),
 		cmocka_unit_test(test_acknowledged_request_gets_more_time),
 	};
 

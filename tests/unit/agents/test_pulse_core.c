@@ -401,20 +401,6 @@ static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
 	assert_true(clu_track_link(&all.at[0], false, 1002));
 }
 
-static void test_heartbeats_of_an_older_release_still_tell_the_health(void **state)
-{
-	struct sim_pair w;
-
-	begin(&w, 16, SIM_PAIR_NETWORK | SIM_PAIR_KEY);
-	w.short_heartbeats = true;
-	sim_pair_pass(&w, 3000);
-	assert_true(status_has(&w, 0, "partner: standby, healthy") && !status_has(&w, 0, "partner's reach"));
-	w.r[0].ports[0] = SIM_PORT_DEAD;
-	assert_int_equal(sim_pair_pass(&w, 2000), 0);
-	assert_serves(w, 1);
-	end(&w);
-}
-
 static void test_of_two_active_routers_the_one_that_was_cut_off_stops(void **state)
 {
 	struct sim_pair w;
@@ -487,7 +473,6 @@ int main(void)
 		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
 		cmocka_unit_test(test_isolated_router_keeps_its_inside_clients_until_the_partner_can_serve),
 		cmocka_unit_test(test_track_changes_its_verdict_by_fall_and_rise),
-		cmocka_unit_test(test_heartbeats_of_an_older_release_still_tell_the_health),
 		cmocka_unit_test(test_of_two_active_routers_the_one_that_was_cut_off_stops),
 		cmocka_unit_test(test_silence_isolates_only_where_another_host_than_the_partner_should_answer),
 	};

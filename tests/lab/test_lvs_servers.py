@@ -166,3 +166,22 @@ def test_wrong_name_starts_no_second_router(site):
         done = site.run("r1", "lvsd", "--name=other", *words, check=False)
         assert done.returncode == code and "add --name=lvs" in done.stderr
     assert answers(site) == BOTH
+
+
+@release_tier
+def test_forward_chain_that_drops_all_is_reported_until_its_remedy(site):
+    def blocked():
+        site.ask(address(4, 50, 100), timeout=0.2)
+        return "firewall" in json.loads(site.run("r1", "lvsd", "--status", "--json").stdout)
+
+    start(site, block(4, 100, ""))
+    assert answers(site) == BOTH and not blocked()
+    site.run("r1", "nft", "add table inet wall; add chain inet wall rules { type filter hook forward priority 0; policy drop; }")
+    try:
+        wait_for(blocked, "the report", timeout=90)
+        remedy = "ct status dnat" if DIRECTOR == "nft" else "ip saddr 10.60.0.0/24"
+        site.run("r1", "nft", f"add rule inet wall rules {remedy} accept")
+        wait_for(lambda: not blocked(), "the end of the report", timeout=90)
+        assert answers(site) == BOTH
+    finally:
+        site.run("r1", "nft", "delete table inet wall")

@@ -12,6 +12,7 @@
 struct lvs_counts {
 	uint64_t connections;		/* since it was added */
 	uint64_t packets, bytes;	/* both directions; ipvs only */
+	uint64_t replies;		/* packets from the server; ipvs only */
 	uint32_t open;			/* established TCP connections, or UDP clients */
 	uint32_t closing;		/* TCP connections in any other state */
 };

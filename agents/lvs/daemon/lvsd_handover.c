@@ -170,14 +170,15 @@ static void set_sync_fault(struct lvsd *l, const char *text)
 	lvsd_changed(l);
 }
 
-/* Follows a device that was missing or is made anew. */
+/* Follows a device that was missing or is made anew, and the key file, as the standbys do. */
 static void send_states(struct lvsd *l, const struct clu_buf *states)
 {
 	const struct lvs_conf *conf = lvs_core_conf(l->core);
 	struct clu_buf why = CLU_BUF_INIT;
 	int r;
 
-	if (conf->syncdaemon && !l->ended_by && (l->peers.fd < 0 || lvsd_peers_device_changed(&l->peers))) {
+	if (conf->syncdaemon && !l->ended_by &&
+		(l->peers.fd < 0 || lvsd_peers_device_changed(&l->peers) || lvsd_peers_key_changed(&l->peers))) {
 		lvsd_handover_configure(l, conf, &why);
 		if (l->peers.fd >= 0)
 			lvsd_record(l);

@@ -15,7 +15,6 @@
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 
-#define LVSD_BLOCKED "a forward chain of the firewall drops the clients' packets; let it accept \"ct status dnat\""
 
 struct lvsd_timer {
 	struct lvsd *owner;

@@ -38,7 +38,7 @@ static json_t *status(struct lvsd *l)
 	facts.table_ok = lvsd_audit(l, &kernel, &why) >= 0;
 	root = lvsd_report(&facts);
 	if (l->blocked)
-		json_object_set_new(root, "firewall", json_string(LVSD_BLOCKED));
+		json_object_set_new(root, "firewall", json_string(l->director->ops->blocked_text));
 	if (lvsd_fitness_is_judged(l->opts->name, &unfit))
 		json_object_set_new(root, "fitness",
 			json_pack("{s:b, s:o}", "ok", !unfit.len, "why", clu_json_text(clu_buf_text(&unfit))));
@@ -76,7 +76,7 @@ static json_t *verify(struct lvsd *l)
 	if (lvsd_fitness_is_judged(l->opts->name, &unfit) && unfit.len)
 		json_object_set_new(root, "warning", clu_json_text(clu_buf_text(&unfit)));
 	else if (l->blocked)
-		json_object_set_new(root, "warning", json_string(LVSD_BLOCKED));
+		json_object_set_new(root, "warning", json_string(l->director->ops->blocked_text));
 	else if (l->reload_error)
 		json_object_set_new(root, "warning", json_string("the last reload was refused; \"lvsd --status\" says why"));
 	else if (l->sync_fault[0])

@@ -157,12 +157,13 @@ static void plan_audit(struct lvsd *l)
 
 static void watch_firewall(struct lvsd *l)
 {
-	bool blocked = l->director->ops->is_blocked && l->director->ops->is_blocked(l->director);
+	bool blocked = l->director->ops->is_blocked(l->director);
 
 	if (blocked == l->blocked)
 		return;
 	l->blocked = blocked;
-	clu_log(blocked ? CLU_ERR : CLU_NOTICE, "%s", blocked ? LVSD_BLOCKED : "the firewall no longer drops the clients' packets");
+	clu_log(blocked ? CLU_ERR : CLU_NOTICE, "%s",
+		blocked ? l->director->ops->blocked_text : "the firewall no longer drops the clients' packets");
 	lvsd_changed(l);
 }
 

@@ -65,8 +65,9 @@ struct lvs_director_ops {
 	 * is no error. 0 or negative errno with why. NULL: this director has no connection sync.
 	 */
 	int (*sync)(struct lvs_director *d, unsigned roles, const char *iface, unsigned id, struct clu_buf *why);
-	/* Does the host's firewall drop every new connection? Call it regularly. NULL: this director cannot tell. */
+	/* Does the host's firewall drop every new connection? Call it after each read(). */
 	bool (*is_blocked)(struct lvs_director *d);
+	const char *blocked_text;	/* cause and remedy, with "; " between them */
 	/* Takes away all services of `have` (may be NULL: unknown). Nothing there: 0. */
 	int (*clear)(struct lvs_director *d, const struct lvs_table *have, struct clu_buf *why);
 	struct lvs_director *(*close)(struct lvs_director *d);	/* undoes only prepare(); accepts NULL, returns NULL */

@@ -15,11 +15,14 @@
 #include <netlink/genl/genl.h>
 #include <netlink/netlink.h>
 
+#include "lvs_clock.h"
 #include "lvs_ipvs_msg.h"
 #include "lvs_nft_table.h"
 #include "lvs_sysctl.h"
 
 #define ANSWER_BYTES 32768	/* the most that the kernel puts into one part of a listing */
+#define BLOCKED_CONNECTIONS 3
+#define BLOCKED_MS 5000		/* the kernel sums its counters every 2 s */
 #define EXPIRE_TEMPLATES "net/ipv4/vs/expire_quiescent_template"
 
 struct ipvs_director {
@@ -30,6 +33,8 @@ struct ipvs_director {
 	bool applied;		/* this process has changed the table */
 	bool unsure;		/* the last change failed half way */
 	int error;		/* of the request under way: the kernel's own negative errno */
+	struct lvs_counts answered;	/* of all servers behind NAT, when their replies last changed */
+	uint64_t unanswered_ms;	/* since when BLOCKED_CONNECTIONS more have no reply; 0: they are fewer */
 };
 
 static struct ipvs_director *self(struct lvs_director *d)
@@ -291,6 +296,32 @@ static bool keeps_sessions(void)
 	return lvs_sysctl_get(EXPIRE_TEMPLATES, now, sizeof(now)) < 0 || !strcmp(now, "0");
 }
 
+/* Only the replies of NAT pass the forward chains, and ip_vs counts them after those. A UDP server need not reply. */
+static void count_replies(struct ipvs_director *v, const struct lvs_table *t)
+{
+	struct lvs_counts sum = { .connections = 0 };
+
+	for (unsigned i = 0; i < t->n_svcs; i++) {
+		for (unsigned k = 0; !t->svcs[i].udp && !t->svcs[i].fwmark && k < t->svcs[i].n_dests; k++) {
+			const struct lvs_dest *d = &t->svcs[i].dests[k];
+
+			sum.connections += d->method == LVS_NAT ? d->counts.connections : 0;
+			sum.replies += d->counts.replies;
+		}
+	}
+	if (sum.replies != v->answered.replies || sum.connections < v->answered.connections)
+		v->answered = sum;
+	if (sum.connections < v->answered.connections + BLOCKED_CONNECTIONS)
+		v->unanswered_ms = 0;
+	else if (!v->unanswered_ms)
+		v->unanswered_ms = lvs_now_ms();
+}
+
+static bool ipvs_is_blocked(struct lvs_director *d)
+{
+	return self(d)->unanswered_ms && lvs_now_ms() >= self(d)->unanswered_ms + BLOCKED_MS;
+}
+
 static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool counts, struct lvs_table *ret,
 	struct clu_buf *why)
 {
@@ -301,6 +332,8 @@ static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool
 	r = explain(v, r < 0 ? r : get_table(v, &v->owned, ret), "list services", NULL, why);
 	if (r < 0)
 		lvs_table_done(ret);
+	else
+		count_replies(v, ret);
 	/* The kernel does not list it. An adopted table has the setting that is found. */
 	for (unsigned i = 0; known && i < ret->n_svcs; i++) {
 		const struct lvs_svc *s = lvs_table_find(known, &ret->svcs[i]);
@@ -438,6 +471,9 @@ const struct lvs_director_ops lvs_ipvs_ops = {
 	.forget = ipvs_forget,
 	.read = ipvs_read,
 	.sync = ipvs_sync,
+	.is_blocked = ipvs_is_blocked,
+	.blocked_text = "no reply of a real server passes the router; let the firewall's forward chains accept packets from the"
+			" servers in any state, and make nat_router the servers' gateway",
 	.clear = ipvs_clear,
 	.close = ipvs_close,
 };

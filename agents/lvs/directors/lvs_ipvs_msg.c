@@ -218,7 +218,8 @@ static struct lvs_counts read_counts(struct nlattr *const dest[IPVS_DEST_ATTR_MA
 	if (!nest || nla_parse_nested(at, IPVS_STATS_ATTR_MAX, nest, NULL) < 0)
 		return c;
 	c.connections = number(at[IPVS_STATS_ATTR_CONNS]);
-	c.packets = number(at[IPVS_STATS_ATTR_INPKTS]) + number(at[IPVS_STATS_ATTR_OUTPKTS]);
+	c.replies = number(at[IPVS_STATS_ATTR_OUTPKTS]);
+	c.packets = number(at[IPVS_STATS_ATTR_INPKTS]) + c.replies;
 	c.bytes = number(at[IPVS_STATS_ATTR_INBYTES]) + number(at[IPVS_STATS_ATTR_OUTBYTES]);
 	return c;
 }

@@ -338,12 +338,12 @@ static int nft_clear(struct lvs_director *d, const struct lvs_table *have, struc
 	struct clu_buf text = CLU_BUF_INIT;
 	int r;
 
-	/* Bindings must not wait here for the service to return, with other servers perhaps. */
-	if (have)
-		(void)lvs_conntrack_forget_all(have);
 	/* Adding it first makes the deletion right whether it is there or not. */
 	clu_buf_printf(&text, "add table inet %s\ndelete table inet %s\n", t->name, t->name);
 	r = text.error ? text.error : lvs_nft_table_run(t, text.data, why);
+	/* Bindings must not await a return of the service with other servers. The kernel frees the table meanwhile. */
+	if (have && have->n_svcs)
+		(void)lvs_conntrack_forget_all(have);
 	clu_buf_free(&text);
 	return r;
 }
@@ -359,6 +359,7 @@ const struct lvs_director_ops lvs_nft_ops = {
 	.forget = nft_forget,
 	.read = nft_read,
 	.is_blocked = nft_is_blocked,
+	.blocked_text = "a forward chain of the firewall drops the clients' packets; let it accept \"ct status dnat\"",
 	.clear = nft_clear,
 	.close = nft_close,
 };

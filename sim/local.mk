@@ -28,6 +28,7 @@ libsim_la_SOURCES = \
 	sim/machines/sim_copies.c sim/machines/sim_copies.h \
 	sim/machines/sim_definitions.c sim/machines/sim_definitions.h \
 	sim/machines/sim_identity.c sim/machines/sim_identity.h \
+	sim/machines/sim_tracks.c sim/machines/sim_tracks.h \
 	sim/machines/sim_by_hand.c sim/machines/sim_by_hand.h \
 	sim/machines/sim_meta.c sim/machines/sim_meta.h \
 	sim/machines/sim_power.c sim/machines/sim_power.h \

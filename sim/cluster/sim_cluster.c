@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "fenced_options.h"
+#include "rg_device.h"
 #include "sim_agents.h"
 #include "sim_cmand.h"
 #include "sim_definitions.h"
@@ -15,6 +16,7 @@
 #include "sim_qnetd.h"
 #include "sim_signs.h"
 #include "sim_tools.h"
+#include "sim_tracks.h"
 #include "sim_types.h"
 #include "sim_watchdog.h"
 
@@ -72,6 +74,8 @@ static void device(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind
 		sim_dlm_act(w, n->id, a);
 	else if (k == SIM_GNBD)
 		sim_gnbd_act(w, n->id, a);
+	else if (k == SIM_RGM && a->u.device.what == RG_DEVICE_SURVEY && a->u.device.id)
+		sim_tracks_begin(w, n->id);
 	/* The processes that rgmanager watches are not played: its checks find what has died. */
 	else if (k == SIM_RGM)
 		sim_definitions_act(n, a);

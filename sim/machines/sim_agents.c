@@ -11,6 +11,7 @@
 #include "sim_copies.h"
 #include "sim_identity.h"
 #include "sim_power.h"
+#include "sim_tracks.h"
 
 #define MS 1000u
 #define DEFAULT_GRACE_MS 5000
@@ -423,6 +424,9 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 		} else if (!strcmp(run->argv[0], SIM_PREFLIGHT)) {
 			sim_preflight(w, node, run, &end);
 			took_us = MS + sim_rnd(w, 60 * MS);
+		} else if (env_value(run, "HAWSER_TRACK")) {
+			end.exit_code = sim_track_fails(w, node);
+			took_us = 10 * MS;
 		} else if (rg_probe_find(run->name) < RG_NPROBES) {
 			/* While faults last, each node is unhealthy for 20 s of every minute. */
 			end.exit_code = !w->calm && (w->now_us / (20000 * MS) + node) % 3 == 0;

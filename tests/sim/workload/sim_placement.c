@@ -9,6 +9,7 @@
 
 #define MS 1000u
 #define SALT_OF_RULES 41
+#define SALT_OF_TRACKS 172
 #define SOME(d, list) list[sim_dice_below(d, sizeof(list) / sizeof((list)[0]))]
 
 /* i0, and i1 which may depend on it. instances="" is a single service, until an update changes it. */
@@ -62,8 +63,16 @@ static void add_settings(struct sim_dice *d, const char *line, struct clu_buf *r
 		clu_buf_str(ret, " persistent_states=\"1\"");
 }
 
+static void add_tracks(struct sim_dice *d, struct clu_buf *ret)
+{
+	if (sim_dice_chance(d, 150))
+		clu_buf_printf(ret, "<track name=\"p\" program=\"check\" interval=\"4\" fall=\"%u\"/>\n", 1 + (unsigned)sim_dice_below(d, 3));
+	if (sim_dice_chance(d, 100))
+		clu_buf_str(ret, "<track name=\"l\" link=\"eth0\" interval=\"4\" fall=\"1\"/>\n");
+}
+
 /* Each element is on a line of its own. */
-static void change_conf(struct sim_dice *d, struct clu_buf *conf)
+static void change_conf(struct sim_dice *d, struct sim_dice *tracks, struct clu_buf *conf)
 {
 	struct clu_buf ret = CLU_BUF_INIT;
 	char *save = NULL;
@@ -73,6 +82,8 @@ static void change_conf(struct sim_dice *d, struct clu_buf *conf)
 
 		for (unsigned i = 0; i < 2 && !strcmp(line, "</rm>"); i++)
 			add_instances(d, i, &ret);
+		if (!strcmp(line, "</service>"))
+			add_tracks(tracks, &ret);
 		clu_buf_append(&ret, line, len - 1);
 		if (!strncmp(line, "<rm", 3))
 			add_settings(d, line, &ret);
@@ -127,10 +138,11 @@ static void add_fault(struct sim_dice *d, struct sim_plan *p)
 
 void sim_placement_draw(struct sim_plan *p, uint64_t seed)
 {
-	struct sim_dice d;
+	struct sim_dice d, tracks;
 
 	sim_dice_seed(&d, seed, SALT_OF_RULES);
-	change_conf(&d, &p->conf);
+	sim_dice_seed(&tracks, seed, SALT_OF_TRACKS);
+	change_conf(&d, &tracks, &p->conf);
 	for (uint64_t left = sim_dice_below(&d, 10); left; left--)
 		add_fault(&d, p);
 }

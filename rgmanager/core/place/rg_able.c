@@ -17,9 +17,11 @@ static enum rg_ability tracked_ability(const struct rg_svc *s, uint32_t nodeid)
 const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_obstacle *o = rg_active_elsewhere(s, nodeid);
+	enum rg_ability own = tracked_ability(s, s->owner);
 
+	/* A router without its link counts as down. */
 	for (enum rg_obstacle_kind kind = RG_DATA_IN_USE; !o && kind < RG_NOBSTACLES; kind++)
-		if (kind != RG_TRACKED || tracked_ability(s, nodeid) > tracked_ability(s, s->owner))
+		if (kind == RG_TRACKED ? tracked_ability(s, nodeid) > own : kind != RG_CANNOT_START || own != RG_UNABLE)
 			o = rg_obstacle_at(s, nodeid, kind);
 	return o;
 }

@@ -14,7 +14,8 @@ import { store } from "./store.js";
 
 // pulse reads these at its start only.
 const PAIR_KEYS = ["primary", "primary_private", "backup", "backup_private", "backup_active", "keepalive", "deadtime", "heartbeat_port",
-  "heartbeat_key", "monitor_links", "failback", "active_cmd", "inactive_cmd", "shell_commands"];
+  "heartbeat_key", "monitor_links", "failback", "active_cmd", "inactive_cmd", "shell_commands", "fault_cmd", "exit_cmd",
+  "failback_delay"];
 
 /** @param {Element | null} root of cluster.conf */
 export const lvsElements = (root) => [...root?.querySelectorAll("rm lvs[name]") || []];

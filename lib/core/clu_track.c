@@ -5,7 +5,6 @@
 #include <string.h>
 
 #define GRACE_MS 500
-#define SHELL_SYNTAX "|&;<>()$`\\\"'*?[#~!\n"
 
 const struct clu_track_spec clu_track_defaults = { .interval_s = 2, .timeout_s = 10, .fall = 2, .rise = 2 };
 
@@ -54,22 +53,19 @@ uint64_t clu_track_deadline(const struct clu_track *t)
 	return t->child ? CLU_NEVER : t->due_ms;
 }
 
-/* No shell waits for a simple command: "pgrep -f haproxy" would find that shell. */
-struct clu_run clu_track_run(struct clu_track *t, uint64_t child, const char *argv[5])
+/* The command is in no shell's command line, where "pgrep -f haproxy" would find it. */
+struct clu_run clu_track_run(struct clu_track *t, uint64_t child, const char *path, struct clu_track_env *env)
 {
-	const char *program = t->spec.program;
-	bool assigns = program[strcspn(program, "= ")] == '=';
-	bool simple = t->spec.no_shell || (!assigns && !strpbrk(program, SHELL_SYNTAX));
+	static const char *const evaluate[] = { "/bin/sh", "-c", "eval \"$HAWSER_TRACK\"", NULL };
+	static const char *const split[] = { "/bin/sh", "-c", "set -f; exec $HAWSER_TRACK", NULL };
 
-	argv[0] = "/bin/sh";
-	argv[1] = "-c";
-	argv[2] = simple ? "set -f; exec $0" : program;
-	argv[3] = simple ? program : NULL;
-	argv[4] = NULL;
+	*env = (struct clu_track_env){ .list = { env->command, path } };
+	snprintf(env->command, sizeof(env->command), "HAWSER_TRACK=%s", t->spec.program);
 	t->child = child;
 	return (struct clu_run){
 		.id = child,
-		.argv = argv,
+		.argv = t->spec.no_shell ? split : evaluate,
+		.env = env->list,
 		.deadline_ms = t->spec.timeout_s * 1000,
 		.grace_ms = GRACE_MS,
 		.name = t->spec.name,

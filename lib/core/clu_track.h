@@ -18,6 +18,7 @@ struct clu_track_spec {
 	unsigned timeout_s;
 	unsigned fall, rise; /* results in a row that change the verdict */
 	bool no_shell; /* the program is split at blanks, whatever it holds */
+	bool required; /* pulse: not even the last router serves while it fails */
 };
 
 extern const struct clu_track_spec clu_track_defaults;
@@ -38,6 +39,11 @@ struct clu_tracks {
 	unsigned n;
 };
 
+struct clu_track_env {
+	const char *list[3];
+	char command[CLU_TRACK_PROGRAM_MAX + sizeof("HAWSER_TRACK=")];
+};
+
 /* Takes new specs. A track that checks the same thing as before keeps its verdict. */
 void clu_tracks_configure(struct clu_tracks *all, const struct clu_track_spec *specs, unsigned n);
 bool clu_tracks_known(const struct clu_tracks *all);
@@ -45,8 +51,8 @@ bool clu_tracks_known(const struct clu_tracks *all);
 unsigned clu_tracks_failing(const struct clu_tracks *all, struct clu_buf *why);
 
 uint64_t clu_track_deadline(const struct clu_track *t); /* of its next check */
-/* The caller runs the result, which points to argv and into t. */
-struct clu_run clu_track_run(struct clu_track *t, uint64_t child, const char *argv[5]);
+/* The caller runs the result, which points into env and t. path: "PATH=...", or NULL for the default. */
+struct clu_run clu_track_run(struct clu_track *t, uint64_t child, const char *path, struct clu_track_env *env);
 /* These two return true if t->fails has changed. */
 bool clu_track_ended(struct clu_track *t, const struct clu_child_end *e, uint64_t now_ms);
 /* Call it at the deadline and whenever a link may have changed. A change counts at once, and then once in each interval. */

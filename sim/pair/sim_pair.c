@@ -66,7 +66,7 @@ static bool reaches_a_server(const struct sim_pair *w, unsigned n)
 
 bool sim_pair_could_serve(const struct sim_pair *w, unsigned n)
 {
-	return w->r[n].core && w->r[n].ports[0] == SIM_PORT_WORKS && reaches_a_server(w, n);
+	return w->r[n].core && w->r[n].ports[0] == SIM_PORT_WORKS && reaches_a_server(w, n) && !w->r[n].tracks.at[0].fails;
 }
 
 /* Does the other router answer for one of the floating addresses? */
@@ -122,6 +122,7 @@ static void survey_round(struct sim_pair *w, unsigned n)
 
 	r->survey.networks[0].no_carrier = r->ports[0] == SIM_PORT_UNPLUGGED;
 	found = pulse_survey_round(&r->survey, unplugged(r));
+	pulse_findings_add_tracks(&found, &r->tracks);
 	for (const struct pulse_host *h = r->survey.hosts; h < r->survey.hosts + r->survey.n_hosts; h++) {
 		if (host_answers(w, n, h))
 			pulse_survey_answered(&r->survey, h->network, &h->addr, h->addr.a);

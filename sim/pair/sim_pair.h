@@ -6,7 +6,7 @@
  *   exclusive   a router starts no service beside that of a partner that it hears
  *   takeover    after a crash of the active router the other one starts within deadtime
  *   converges   when the faults end, one router serves, and it stays the same one
- *   served      two deadtimes after a fault of a cable, switch port, server or machine, clients are served if a router could
+ *   served      two deadtimes after a fault of a cable, switch port, server, track or machine, clients are served if possible
  *   steady      a real server that dies or returns moves nothing
  *   replay      with a key, a replayed, reflected or forged heartbeat changes nothing
  *   core        no step fails, one command runs at a time, and pulse exits with 0 only after a stop
@@ -42,6 +42,7 @@ enum sim_port { SIM_PORT_WORKS,
 struct sim_router {
 	enum sim_port ports[PULSE_CHANNELS]; /* to the clients, and to the real servers */
 	struct pulse_survey survey;
+	struct clu_tracks tracks; /* their verdicts count in each round of the survey */
 	uint64_t round_ms; /* of the survey's next round; 0: there is none */
 	unsigned blind_rounds; /* in a row, in which it has served and reached no server */
 	bool stale; /* lvsd has taken all servers out, and waits for reentry */

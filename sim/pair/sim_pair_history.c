@@ -219,6 +219,8 @@ static void change_network(struct history *h, unsigned n)
 	} else if (kind == 2) {
 		for (unsigned i = 0; i < PULSE_CHANNELS; i++)
 			sim_pair_trace(w, n, "fault", change_port(h, n, i));
+	} else if (kind <= 4 && w->r[n].tracks.n) {
+		sim_pair_trace(w, n, "fault", toggle(&w->r[n].tracks.at[0].fails, "its track fails", "its track passes"));
 	} else {
 		/* Mostly a repair, so that a router often could serve. */
 		channel = w->r[n].ports[!channel] != SIM_PORT_WORKS ? !channel : channel;
@@ -258,6 +260,7 @@ static const char *network_history(uint64_t seed, bool trace)
 	h.w.cut[1] = seed & 4;
 	sim_pair_trace(&h.w, 0, "networks", h.w.cut[1] ? "one heartbeat channel" : "two heartbeat channels");
 	for (unsigned n = 0; n < 2; n++) {
+		h.w.r[n].tracks = (struct clu_tracks){ .at[0] = { .spec.required = seed & 32, .known = true }, .n = seed >> 4 & 1 };
 		sim_pair_start(&h.w, n);
 		(void)pass(&h, chance(&h, SIM_PAIR_DEADTIME_MS));
 	}

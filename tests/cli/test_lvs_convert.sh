@@ -52,6 +52,26 @@ for n in 1 2; do
 done
 ./lvs_convert --to=lvs.cf "$work/r1" "$work/r2" 2>/dev/null | head -n 2 >"$work/got"
 printf 'primary = 10.0.0.2\nbackup = 10.0.0.1\n' | diff -u - "$work/got" || failed=1
+# What keepalived makes of the primary's settings. The partner has priority 100.
+pair_has() { # TEXT LINE...
+	text=$1
+	shift
+	printf '%s\n' 'vrrp_instance a {' 'virtual_ipaddress { 10.0.0.9 }' '}' >"$work/second"
+	printf '%s\n' 'vrrp_instance a {' 'virtual_ipaddress { 10.0.0.9 }' "$@" '}' >"$work/first"
+	./lvs_convert --to=lvs.cf --routers=a,b "$work/first" "$work/second" 2>&1 | grep -q "$text" && return
+	echo "FAIL: $*: the output lacks \"$text\""
+	failed=1
+}
+pair_has '^failback = 1' 'state MASTER'
+pair_has '^failback = 1' 'priority 255' nopreempt
+pair_has '^failback_delay = 30' 'priority 101#higher' 'preempt_delay 30'
+pair_has 'priority 255 prevented' 'priority 255' 'track_interface { eth1 weight -200 }'
+pair_has 'required = 1' 'track_interface { eth1 }'
+pair_has "('/a b' c)" "notify_master \"'/a b' c\""
+pair_has 'set heartbeat_key' 'authentication { auth_type AH }'
+pair_has 'send_program = "true"' '}' 'virtual_server 10.0.0.9 80 {' 'real_server 10.0.0.3 80 { }'
+printf '%s\n' 'vrrp_instance a {' 'notify_master /bin/true' '}' >"$work/in"
+./lvs_convert --to=lvs.cf --routers=a,b "$work/in" "$work/in" >"$work/out" || failed=1
 refused "with --routers" ./lvs_convert --to=lvs.cf "$folder/vrrp.conf" "$folder/vrrp.conf"
 refused "different floating addresses" ./lvs_convert --to=lvs.cf --routers=a,b "$work/r1" "$folder/vrrp.conf"
 { echo 'virtual_server 10.0.0.1 80 {'; seq -f 'real_server 10.1.0.1 %g { }' 15000; } >"$work/in"

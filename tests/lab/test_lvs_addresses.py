@@ -2,6 +2,7 @@
 """A router beside a network manager, a firewall, and a switch that answers ARP."""
 import contextlib
 import json
+import signal
 import socket
 import threading
 
@@ -169,3 +170,21 @@ def test_isolated_router_serves_its_other_network_until_the_partner_claims_it(si
     site.start_pulse("r2")
     says(site, "r2", "state: active")
     assert not has(site, inside)
+
+
+def test_track_takes_a_builtin_and_does_not_find_its_own_shell(site):
+    site.conf.write_text(PAIR + FLOATING + 'track builtin {\nprogram = "exit 0"\n}\n'
+                         'track absent {\nprogram = "pgrep -f no-such-proxy >/dev/null"\n}\n')
+    site.start_pulse("r1")
+    says(site, "r1", "unfit: track absent fails\n")
+
+
+def test_pulse_reloads_its_commands_and_names_a_change_that_needs_a_restart(site):
+    site.conf.write_text(PAIR + FLOATING)
+    site.start_pulse("r1")
+    says(site, "r1", "state: active\nhealth: healthy")
+    site.conf.write_text(PAIR + FLOATING + f'heartbeat_port = 540\nexit_cmd = "touch {site.folder}/ended"\n')
+    site.pulses[0].send_signal(signal.SIGHUP)
+    says(site, "r1", "the change of heartbeat_port is not in force")
+    site.pulses[0].terminate()
+    wait_for((site.folder / "ended").exists, "the new exit_cmd")

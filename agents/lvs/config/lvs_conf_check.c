@@ -299,7 +299,7 @@ unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_b
 	}
 	for (unsigned i = 0; i < c->n_plain; i++)
 		check_plain(&j, c, &c->plain[i]);
-	if (!active && !c->n_plain)
+	if (!active && !c->n_plain && !c->pair.shell_commands)
 		say(&j, true, 0, "no active lvs services defined: add \"active = 1\" to a virtual block and to its servers");
 	return j.n_errs;
 }

@@ -236,6 +236,7 @@ static void put_track(struct clu_buf *b, const struct clu_track_spec *t)
 	put_number(b, "timeout", t->program[0] ? t->timeout_s : 0);
 	put_number(b, "fall", t->fall);
 	put_number(b, "rise", t->rise);
+	put_number(b, "required", t->required);
 	clu_buf_str(b, "}\n");
 }
 

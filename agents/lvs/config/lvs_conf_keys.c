@@ -89,13 +89,16 @@ static const struct row global_rows[] = {
 	{ "udp_timeout", K_UINT, G(udp_timeout_s), 0, 1000000, NULL },
 	{ "hard_shutdown", K_SKIP_BOOL, 0, 0, 0, NULL },
 	{ "ipvsadm", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "active_cmd", K_STRING, G(pair.active_cmd), 0, LVS_COMMAND_MAX,
+	{ "active_cmd", K_STRING, G(pair.commands[LVS_CMD_ACTIVE]), 0, LVS_COMMAND_MAX,
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
-	{ "inactive_cmd", K_STRING, G(pair.inactive_cmd), 0, LVS_COMMAND_MAX,
+	{ "inactive_cmd", K_STRING, G(pair.commands[LVS_CMD_INACTIVE]), 0, LVS_COMMAND_MAX,
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
+	{ "fault_cmd", K_STRING, G(pair.commands[LVS_CMD_FAULT]), 0, LVS_COMMAND_MAX, NULL },
+	{ "exit_cmd", K_STRING, G(pair.commands[LVS_CMD_EXIT]), 0, LVS_COMMAND_MAX, NULL },
 	{ "shell_commands", K_BOOL, G(pair.shell_commands), 0, 0, NULL },
 	{ "sync", K_SKIP_BOOL, 0, 0, 0, NULL },
 	{ "failback", K_BOOL, G(pair.failback), 0, 0, NULL },
+	{ "failback_delay", K_SECONDS, G(pair.failback_delay_ms), 0, INT_MAX, NULL },
 	{ "heartbeat_key", K_COMMAND, G(key_file), 0, 0, NULL },
 	{ "drain_timeout", K_UINT, G(drain_timeout_s), 0, 86400 * 31, NULL },
 	{ "set_marks", K_BOOL, G(set_marks), 0, 0, NULL },
@@ -113,6 +116,7 @@ static const struct row track_rows[] = {
 	{ "timeout", K_UINT, T(timeout_s), 1, 86400, NULL },
 	{ "fall", K_UINT, T(fall), 1, 10000, NULL },
 	{ "rise", K_UINT, T(rise), 1, 10000, NULL },
+	{ "required", K_BOOL, T(required), 0, 0, NULL },
 };
 
 static const struct row virtual_rows[] = {

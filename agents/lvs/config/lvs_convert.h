@@ -6,13 +6,15 @@
 #include "lvs_conf.h"
 
 #define LVS_MAX_GROUPS 32
+#define LVS_OWNER_PRIORITY 255 /* such a router always preempts, and no weight changes its priority */
+#define LVS_PRIORITY "PRIORITY" /* a shell variable in the commands of a pair */
 
 /* How one router takes part in the VRRP election of a group: a sync group, or an instance that is in none. */
 struct lvs_election {
 	unsigned n_groups; /* of the file */
 	char name[LVS_NAME_MAX];
 	struct lvs_addr key; /* its lowest address, which names it in the files of all routers */
-	unsigned line, priority, advert_ms;
+	unsigned line, priority, advert_ms, preempt_delay_s;
 	bool is_master, preempts;
 	unsigned least_weight; /* of its tracks that have one, without the sign; 0: none has */
 	char own[LVS_HOST_MAX], peer[LVS_HOST_MAX]; /* unicast_src_ip and the first unicast_peer, or "" */
@@ -27,6 +29,8 @@ struct lvs_convert_opts {
 	 */
 	int (*include)(const char *including, const char *pattern, void (*read)(void *ctx, const char *file, const char *text),
 		void *ctx, struct clu_buf *errs);
+	bool for_pulse; /* the result may have keys that only pulse reads */
+	const char *script_user; /* of scripts for which the file names none; NULL: root */
 	/* For the files of several routers; else zero. */
 	const char *router; /* selects the lines that begin with "@" */
 	unsigned group; /* convert only this one, counted from 1 */

@@ -20,6 +20,11 @@ static const struct lvs_source_hint hints[] = {
 	{ "version", NULL },
 	{ "vrrp_version", NULL },
 	{ "native_ipv6", NULL },
+	{ "default_interface", NULL },
+	{ "vrrp_check_unicast_src", NULL },
+	{ "check_unicast_src", NULL },
+	{ "garp_master_refresh", "the addresses are announced only after a move or a fault" },
+	{ "vrrp_garp_master_refresh", "the addresses are announced only after a move or a fault" },
 	{ "debug", NULL },
 	{ "vrrp_skip_check_adv_addr", NULL },
 	{ "skip_check_adv_addr", NULL },
@@ -104,6 +109,8 @@ static void put_floating(struct lvs_source *src, struct stmt *a, const char *key
 	for (unsigned i = 1; i + 1 < a->n; i++) {
 		bool is_label = !strcmp(a->word[i], "label");
 
+		if (used == i && !strcmp(a->word[i], "scope") && !strcmp(a->word[i + 1], "global"))
+			used += 2;
 		if (!is_label && strcmp(a->word[i], "dev"))
 			continue;
 		if (is_label ? strchr(a->word[i + 1], ':') != NULL : !strchr(device, ':'))
@@ -297,6 +304,16 @@ static struct stmt *take_check(const struct stmt *server)
 	return check;
 }
 
+/* Of any kind, also one that is not converted. */
+static bool names_a_check(const struct stmt *server)
+{
+	const struct stmt *s = server->child;
+
+	while (s && !strstr(stmt_word(s, 0), "_CHECK") && !strstr(stmt_word(s, 0), "_GET"))
+		s = s->next;
+	return s != NULL;
+}
+
 static void put_fall(struct lvs_source *src, const struct stmt *v, const struct stmt *server, const struct stmt *check)
 {
 	const struct stmt *retry = take_either(check, "retry", "nb_get_retry");
@@ -322,6 +339,9 @@ static void put_check(struct lvs_source *src, const struct stmt *v, const struct
 		put_program(src, check);
 	} else if (stmt_is(check, "PING_CHECK")) {
 		lvs_source_put(src, check, "send_program = \"ping -c 1 %%h\"\nexpect = \"*\"\n");
+	} else if (!names_a_check(server)) {
+		/* With direct routing it may listen on the virtual address alone, and would fail a check by connection. */
+		lvs_source_put(src, server, "send_program = true\nexpect = \"\"\n");
 	} else if (!check || !has_port) {
 		lvs_source_put_no_check(src, server, has_port && !service->udp);
 	} else if (stmt_is(check, "HTTP_GET") || stmt_is(check, "SSL_GET")) {
@@ -608,8 +628,11 @@ void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *t
 	}
 	if (!src->error)
 		put_other_addresses(src);
-	if (src->error || (!src->n_virtuals && !src->n_plain))
-		return;
-	lvs_vrrp_put_scripts(src);
-	lvs_source_warn_unused(src, &src->root, hints);
+	if (!src->error)
+		lvs_vrrp_put_scripts(src);
+	/* For the check of a pair without addresses. The real commands are set after it. */
+	if (!src->n_virtuals && !src->n_plain && !lvs_source_is_empty(src))
+		lvs_source_put(src, src->root.child, "shell_commands = 1\n");
+	if (!src->error && !lvs_source_is_empty(src))
+		lvs_source_warn_unused(src, &src->root, hints);
 }

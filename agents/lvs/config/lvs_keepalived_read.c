@@ -136,7 +136,7 @@ static void read_line(struct reader *r, const char *file, unsigned line, const c
 
 	while (!r->src->error && *(p += strspn(p, BLANKS)) && *p != '#' && *p != '!') {
 		bool quoted = *p == '"';
-		size_t len = quoted ? quoted_length(p + 1) : strcspn(p, BLANKS "{}");
+		size_t len = quoted ? quoted_length(p + 1) : strcspn(p, BLANKS "{}#!");
 
 		if (quoted || len) {
 			s = s ? s : lvs_source_add(r->src, r->block, file, line);

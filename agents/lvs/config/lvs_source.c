@@ -322,15 +322,24 @@ static void free_source(struct lvs_source *src)
 	clu_buf_free(&src->text);
 	clu_buf_free(&src->origins);
 	clu_buf_free(&src->alerts);
-	clu_buf_free(&src->commands[0]);
-	clu_buf_free(&src->commands[1]);
+	for (unsigned i = 0; i < LVS_NCOMMANDS; i++)
+		clu_buf_free(&src->commands[i]);
 }
 
 static void set_commands(const struct lvs_source *src, struct lvs_pair *ret)
 {
-	snprintf(ret->inactive_cmd, sizeof(ret->inactive_cmd), "%s", clu_buf_text(&src->commands[0]));
-	snprintf(ret->active_cmd, sizeof(ret->active_cmd), "%s", clu_buf_text(&src->commands[1]));
-	ret->shell_commands = ret->active_cmd[0] || ret->inactive_cmd[0];
+	for (unsigned i = 0; i < LVS_NCOMMANDS; i++) {
+		/* pulse would run inactive_cmd in its place, and keepalived runs nothing. */
+		bool is_noop = i > LVS_CMD_INACTIVE && !src->commands[i].len && src->commands[LVS_CMD_INACTIVE].len;
+
+		snprintf(ret->commands[i], sizeof(ret->commands[i]), "%s", is_noop ? "true" : clu_buf_text(&src->commands[i]));
+		ret->shell_commands |= src->commands[i].len > 0;
+	}
+}
+
+bool lvs_source_is_empty(const struct lvs_source *src)
+{
+	return !src->n_virtuals && !src->n_plain && !(src->opts->for_pulse && src->commands[LVS_CMD_ACTIVE].len);
 }
 
 /* Parses what was written. */
@@ -339,7 +348,7 @@ static int finish(struct lvs_source *src, const char *file, struct lvs_conf **re
 	struct clu_buf faults = CLU_BUF_INIT, remarks = CLU_BUF_INIT;
 	int r = src->error ? src->error : src->text.error;
 
-	if (!r && !src->n_virtuals && !src->n_plain) {
+	if (!r && lvs_source_is_empty(src)) {
 		clu_buf_printf(src->errs, "%s:1: the file has no virtual server and no floating address; name the file that holds them\n", file);
 		r = -EINVAL;
 	}

@@ -36,8 +36,9 @@ struct lvs_source {
 	struct clu_buf *errs, *needless;
 	struct lvs_warning *warnings;
 	struct clu_buf alerts; /* lines that precede the warnings */
-	struct clu_buf commands[2]; /* inactive_cmd and active_cmd */
+	struct clu_buf commands[LVS_NCOMMANDS];
 	unsigned n_stmts, n_virtuals, n_plain, n_tracks;
+	bool merges; /* independent instances move together */
 	bool told_slow_start;
 	int error;
 };
@@ -92,6 +93,9 @@ void lvs_source_put_backup(struct lvs_source *src, const struct stmt *s, const c
 /* Writes the check of a block that has none. can_connect: its servers have a TCP port. */
 void lvs_source_put_no_check(struct lvs_source *src, const struct stmt *s, bool can_connect);
 
+/* A pair needs no address: in a cloud, its notify script moves that. */
+bool lvs_source_is_empty(const struct lvs_source *src);
+
 /* Read the text into the tree, and write the lvs.cf. */
 void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *text);
 void lvs_from_ldirectord(struct lvs_source *src, const char *file, const char *text);
@@ -103,6 +107,7 @@ void lvs_vrrp_select(struct lvs_source *src);
 struct stmt *lvs_vrrp_next_address(const struct lvs_source *src, const struct stmt *a);
 /* "ADDRESS[/LENGTH]". AF_UNSPEC: it is none. */
 struct lvs_addr lvs_vrrp_address_of(const char *text);
+unsigned lvs_vrrp_priority(struct lvs_source *src, const struct stmt *instance);
 /* After the addresses: writes what the instances track, and collects their notify scripts. */
 void lvs_vrrp_put_scripts(struct lvs_source *src);
 

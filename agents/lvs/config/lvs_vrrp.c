@@ -11,6 +11,7 @@
 #define DEFAULT_PRIORITY 100
 #define ADVERT_MIN_MS 20 /* of pulse */
 #define ADVERT_MAX_S 255
+#define PREEMPT_DELAY_MAX_S 1000
 
 static bool is_address_list(const struct stmt *s)
 {
@@ -104,20 +105,45 @@ static double number_of(struct lvs_source *src, const struct stmt *s, double max
 	return otherwise;
 }
 
+static bool begins_as_master(const struct stmt *instance)
+{
+	return !strcmp(stmt_word(stmt_take(instance, "state"), 1), "MASTER");
+}
+
+unsigned lvs_vrrp_priority(struct lvs_source *src, const struct stmt *instance)
+{
+	return (unsigned)number_of(src, stmt_take(instance, "priority"), LVS_OWNER_PRIORITY,
+		begins_as_master(instance) ? LVS_OWNER_PRIORITY : DEFAULT_PRIORITY);
+}
+
+/* keepalived ignores nopreempt and preempt_delay on a router that begins as the master. */
+static void read_preemption(struct lvs_source *src, const struct stmt *instance, struct lvs_election *e)
+{
+	bool always = e->is_master || e->priority == LVS_OWNER_PRIORITY;
+	bool is_pair = src->opts->for_pulse && src->opts->ret_election;
+	const struct stmt *delay;
+
+	(void)stmt_take(instance, "preempt");
+	e->preempts = !stmt_take(instance, "nopreempt") || always;
+	delay = is_pair || always || !e->preempts ? stmt_take(instance, "preempt_delay") : NULL;
+	if (e->preempts && !always && strcmp(stmt_word(delay, 1), "0"))
+		e->preempt_delay_s = (unsigned)number_of(src, delay, PREEMPT_DELAY_MAX_S, 0);
+}
+
 static struct lvs_election read_election(struct lvs_source *src, const struct stmt *instance)
 {
 	const struct stmt *multicast = stmt_take(instance, "mcast_src_ip"), *unicast = stmt_take(instance, "unicast_src_ip");
 	struct stmt *peers = stmt_take(instance, "unicast_peer");
 	struct lvs_election e = { .line = instance->line, .n_peers = peers ? peers->n_children : 0 };
 
-	e.priority = (unsigned)number_of(src, stmt_take(instance, "priority"), UINT8_MAX, DEFAULT_PRIORITY);
+	e.priority = lvs_vrrp_priority(src, instance);
 	e.advert_ms = (unsigned)(1000 * number_of(src, stmt_take(instance, "advert_int"), ADVERT_MAX_S, 1));
 	if (e.advert_ms < ADVERT_MIN_MS)
 		e.advert_ms = ADVERT_MIN_MS;
-	e.is_master = !strcmp(stmt_word(stmt_take(instance, "state"), 1), "MASTER");
-	/* keepalived ignores nopreempt beside "state MASTER". */
-	e.preempts = !stmt_take(instance, "nopreempt") || e.is_master;
-	(void)stmt_take(instance, "preempt");
+	e.is_master = begins_as_master(instance);
+	read_preemption(src, instance, &e);
+	if (src->opts->for_pulse && !strcmp(stmt_word(stmt_first(stmt_first(instance, "authentication"), "auth_type"), 1), "AH"))
+		lvs_source_warn(src, instance, "heartbeats are not signed; set heartbeat_key in place of auth_type AH");
 	use_whole(peers);
 	snprintf(e.own, sizeof(e.own), "%s", stmt_word(unicast ? unicast : multicast, 1));
 	snprintf(e.peer, sizeof(e.peer), "%s", stmt_word(peers ? peers->child : NULL, 0));
@@ -168,6 +194,7 @@ void lvs_vrrp_select(struct lvs_source *src)
 	if (n > 1 && (!wanted || balances)) {
 		lvs_source_warn(src, groups[1], "the addresses of all instances move together%s",
 			balances ? ", with the virtual servers" : "; --to=rm keeps them independent");
+		src->merges = true;
 		n = 1;
 	} else if (n > LVS_MAX_GROUPS) {
 		lvs_source_fault(src, groups[LVS_MAX_GROUPS], "more than %d independent instances; split the file", LVS_MAX_GROUPS);

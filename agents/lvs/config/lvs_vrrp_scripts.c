@@ -60,10 +60,16 @@ static void inspect(struct lvs_source *src, const struct stmt *s, const char *co
 			s->file, s->line);
 }
 
+/* A word with a blank stood between double quotes, so its single ones belong to the command. */
+static bool is_single_quoted(const struct stmt *s)
+{
+	return *stmt_word(s, 1) == '\'' && !strchr(stmt_word(s, 1), ' ');
+}
+
 /* The first n words after the key, without their outer quotes. */
 static void put_words(struct stmt *s, unsigned n, struct clu_buf *ret)
 {
-	bool single = *stmt_word(s, 1) == '\'' && strrchr(stmt_word(s, n), '\'');
+	bool single = is_single_quoted(s) && strrchr(stmt_word(s, n), '\'');
 
 	stmt_use(s, n + 1);
 	for (unsigned i = 1; i <= n; i++) {
@@ -94,6 +100,8 @@ static void put_as_user(struct lvs_source *src, const char *command, struct stmt
 	}
 	user = stmt_word(stmt_use(owner, at + 2), at);
 	group = stmt_word(owner, at + 1);
+	if (!*user && src->opts->script_user)
+		user = src->opts->script_user;
 	if (!*user || !strcmp(user, "root")) {
 		clu_buf_str(ret, command);
 		return;
@@ -110,8 +118,8 @@ static void put_as_user(struct lvs_source *src, const char *command, struct stmt
 
 /* ---- tracks ---- */
 
-/* False: an earlier instance has it too. */
-static bool open_track(struct lvs_source *src, const struct stmt *at, const char *name)
+/* False: an earlier instance has it too. Without a weight, a failure is keepalived's state FAULT. */
+static bool open_track(struct lvs_source *src, const struct stmt *at, const char *name, bool has_weight)
 {
 	char line[LVS_TEXT_MAX];
 
@@ -121,6 +129,10 @@ static bool open_track(struct lvs_source *src, const struct stmt *at, const char
 	if (++src->n_tracks > CLU_MAX_TRACKS)
 		lvs_source_fault(src, at, "more than %d scripts and links are tracked; call several from one script", CLU_MAX_TRACKS);
 	lvs_source_put(src, at, "%s", line);
+	if (!has_weight && src->opts->for_pulse && !src->merges)
+		lvs_source_put(src, at, "required = 1\n");
+	else if (!has_weight)
+		lvs_source_warn(src, at, "while this fails on all routers, one of them keeps the addresses");
 	return true;
 }
 
@@ -194,9 +206,7 @@ static void put_tracked(struct lvs_source *src, struct stmt *entry, const char *
 		lvs_source_warn(src, stmt_use(entry, entry->n), "there is no %s %.80s, so it is not tracked", kind, stmt_word(entry, 0));
 		return;
 	}
-	if (!take_weight(src, entry, definition))
-		lvs_source_warn(src, entry, "while this fails on all routers, one of them keeps the addresses");
-	if (!open_track(src, entry, stmt_word(entry, 0)))
+	if (!open_track(src, entry, stmt_word(entry, 0), take_weight(src, entry, definition)))
 		return;
 	if (stmt_is(what, "script")) {
 		script_command(src, what, &command);
@@ -209,7 +219,7 @@ static void put_tracked(struct lvs_source *src, struct stmt *entry, const char *
 }
 
 /* The device of an address needs no track. */
-static void put_link(struct lvs_source *src, const struct stmt *at, const char *device)
+static void put_link(struct lvs_source *src, const struct stmt *at, const char *device, bool has_weight)
 {
 	for (unsigned labelled = 0; labelled < 2; labelled++) {
 		char written[LVS_TEXT_MAX];
@@ -218,7 +228,7 @@ static void put_link(struct lvs_source *src, const struct stmt *at, const char *
 		if (strstr(clu_buf_text(&src->text), written))
 			return;
 	}
-	if (open_track(src, at, device))
+	if (open_track(src, at, device, has_weight))
 		lvs_source_put(src, at, "link = \"%s\"\nfall = 1\nrise = 1\n}\n", device);
 }
 
@@ -227,7 +237,7 @@ static void put_tracks(struct lvs_source *src, const struct stmt *block)
 	const struct stmt *device = stmt_take(block, "interface");
 
 	if (!stmt_take(block, "dont_track_primary") && device)
-		put_link(src, device, stmt_word(device, 1));
+		put_link(src, device, stmt_word(device, 1), false);
 	for (struct stmt *list = block->child; list; list = list->next) {
 		if (!stmt_is(list, "track_script") && !stmt_is(list, "track_process") && !stmt_is(list, "track_interface"))
 			continue;
@@ -237,8 +247,7 @@ static void put_tracks(struct lvs_source *src, const struct stmt *block)
 			} else if (stmt_is(list, "track_process")) {
 				put_tracked(src, entry, "vrrp_track_process", "process");
 			} else {
-				(void)take_weight(src, entry, NULL);
-				put_link(src, entry, stmt_word(entry, 0));
+				put_link(src, entry, stmt_word(entry, 0), take_weight(src, entry, NULL));
 			}
 		}
 	}
@@ -246,22 +255,43 @@ static void put_tracks(struct lvs_source *src, const struct stmt *block)
 
 /* ---- notify scripts ---- */
 
-/* s may be NULL. The general script "notify" is told what has changed. */
-static void add_notify(struct lvs_source *src, struct stmt *s, bool active)
+static const struct {
+	const char *key, *state;
+} notifies[LVS_NCOMMANDS] = {
+	[LVS_CMD_ACTIVE] = { "notify_master", "MASTER" },
+	[LVS_CMD_INACTIVE] = { "notify_backup", "BACKUP" },
+	[LVS_CMD_FAULT] = { "notify_fault", "FAULT" },
+	[LVS_CMD_EXIT] = { "notify_stop", "STOP" },
+};
+
+/* Those of the general script "notify". */
+static void put_arguments(struct lvs_source *src, const struct stmt *block, enum lvs_pair_command when, struct clu_buf *ret)
 {
-	struct clu_buf words = CLU_BUF_INIT, *all = &src->commands[active];
+	bool is_instance = stmt_is(block, "vrrp_instance");
+
+	clu_buf_printf(ret, " %s %s %s", is_instance ? "INSTANCE" : "GROUP", stmt_word(block, 1), notifies[when].state);
+	if (src->opts->for_pulse && is_instance && src->opts->ret_election)
+		clu_buf_str(ret, " $" LVS_PRIORITY);
+	else if (src->opts->for_pulse)
+		clu_buf_printf(ret, " %u", is_instance ? lvs_vrrp_priority(src, block) : 0);
+}
+
+/* s may be NULL. */
+static void add_notify(struct lvs_source *src, struct stmt *s, enum lvs_pair_command when)
+{
+	struct clu_buf words = CLU_BUF_INIT, *all = &src->commands[when];
 	unsigned n;
 
 	if (!s || s->n < 2 || src->error)
 		return;
-	n = *s->word[1] == '\'' ? s->n - 1 : 1;
+	n = is_single_quoted(s) ? s->n - 1 : 1;
 	put_words(s, n, &words);
-	if (active || !stmt_is(s, "notify"))
+	if (when == LVS_CMD_ACTIVE || !stmt_is(s, "notify"))
 		inspect(src, s, clu_buf_text(&words));
 	if (stmt_is(s, "notify"))
-		clu_buf_printf(&words, " %s %s %s", stmt_is(s->parent, "vrrp_instance") ? "INSTANCE" : "GROUP",
-			stmt_word(s->parent, 1),
-			active ? "MASTER" : "BACKUP");
+		put_arguments(src, s->parent, when, &words);
+	if (!src->opts->for_pulse)
+		lvs_source_warn(src, s, "a cluster waits for a notify script, and ends it after 10 seconds");
 	clu_buf_str(all, all->len ? "; (" : "(");
 	put_as_user(src, clu_buf_text(&words), s, n + 1, all);
 	clu_buf_str(all, ")");
@@ -274,11 +304,11 @@ static void add_notifies(struct lvs_source *src, const struct stmt *block)
 {
 	struct stmt *backup = stmt_take(block, "notify_backup");
 
-	add_notify(src, stmt_take(block, "notify_master"), true);
-	add_notify(src, backup, false);
-	add_notify(src, stmt_take(block, "notify"), true);
-	add_notify(src, stmt_take(block, "notify"), false);
-	for (struct stmt *s = block->child; s; s = s->next) {
+	for (enum lvs_pair_command when = 0; when < (src->opts->for_pulse ? LVS_NCOMMANDS : LVS_CMD_FAULT); when++) {
+		add_notify(src, stmt_take(block, notifies[when].key), when);
+		add_notify(src, stmt_take(block, "notify"), when);
+	}
+	for (struct stmt *s = src->opts->for_pulse ? NULL : block->child; s; s = s->next) {
 		if ((stmt_is(s, "notify_fault") || stmt_is(s, "notify_stop")) && !strcmp(stmt_word(s, 1), stmt_word(backup, 1)))
 			stmt_use(s, s->n);
 		if (stmt_is(s, "notify"))

@@ -55,7 +55,8 @@ static bool is_default(const char *key, const char *value)
 
 static void put_attribute(const struct lvs_stmt *s, struct clu_buf *ret)
 {
-	if (is_default(s->tok[0].text, s->tok[2].text))
+	/* Only pulse reads "required". */
+	if (is_default(s->tok[0].text, s->tok[2].text) || !strcmp(s->tok[0].text, "required"))
 		return;
 	clu_buf_printf(ret, " %s=\"", s->tok[0].text);
 	for (unsigned i = 2; i < s->n; i++) {
@@ -86,8 +87,8 @@ int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *re
 	clu_buf_str(ret, "<lvs name=\"");
 	put_escaped(name, ret);
 	if (conf->pair.shell_commands) {
-		put_command("active_cmd", conf->pair.active_cmd, ret);
-		put_command("inactive_cmd", conf->pair.inactive_cmd, ret);
+		put_command("active_cmd", conf->pair.commands[LVS_CMD_ACTIVE], ret);
+		put_command("inactive_cmd", conf->pair.commands[LVS_CMD_INACTIVE], ret);
 	}
 	clu_buf_str(ret, "\">\n  <router");
 	for (r = text.error; !r && lvs_lex_next(&lex, &s);) {

@@ -157,6 +157,14 @@ struct lvs_virtual {
 
 #define LVS_COMMAND_MAX 1024
 
+enum lvs_pair_command {
+	LVS_CMD_ACTIVE,
+	LVS_CMD_INACTIVE,
+	LVS_CMD_FAULT,
+	LVS_CMD_EXIT,
+	LVS_NCOMMANDS
+};
+
 /* What pulse reads. */
 struct lvs_pair {
 	char primary[LVS_HOST_MAX], primary_private[LVS_HOST_MAX];
@@ -165,9 +173,9 @@ struct lvs_pair {
 	bool backup_active, failback;
 	unsigned monitor_links;
 	uint16_t port;
-	uint64_t keepalive_ms, deadtime_ms;
-	char active_cmd[LVS_COMMAND_MAX], inactive_cmd[LVS_COMMAND_MAX];
-	bool shell_commands; /* a shell reads these two */
+	uint64_t keepalive_ms, deadtime_ms, failback_delay_ms;
+	char commands[LVS_NCOMMANDS][LVS_COMMAND_MAX];
+	bool shell_commands; /* a shell reads them */
 };
 
 #define LVS_DRAIN_TIMEOUT_S 3600
@@ -198,6 +206,7 @@ struct lvs_conf {
 	unsigned n_failover;
 };
 
+extern const char *const lvs_command_names[LVS_NCOMMANDS];
 extern const char *const lvs_method_names[];
 extern const char *const lvs_sched_names[];
 extern const char *const lvs_check_names[];

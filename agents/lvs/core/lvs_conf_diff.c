@@ -103,7 +103,7 @@ static bool same_tracks(const struct clu_track_spec *a, const struct clu_track_s
 	for (; n; n--, a++, b++) {
 		if (strcmp(a->name, b->name) || strcmp(a->program, b->program) || strcmp(a->link, b->link) ||
 			a->interval_s != b->interval_s || a->timeout_s != b->timeout_s || a->fall != b->fall ||
-			a->rise != b->rise)
+			a->rise != b->rise || a->required != b->required)
 			return false;
 	}
 	return true;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+const char *const lvs_command_names[LVS_NCOMMANDS] = { "active_cmd", "inactive_cmd", "fault_cmd", "exit_cmd" };
 const char *const lvs_method_names[] = { "nat", "direct", "tunnel", NULL };
 const char *const lvs_sched_names[] = { "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf",
 	"twos", NULL };

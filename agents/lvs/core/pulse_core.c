@@ -24,7 +24,7 @@ struct pulse *pulse_new(const struct pulse_setup *setup)
 			.state = PULSE_PROBING,
 			.links = PULSE_HEALTHY,
 			.serving = true,
-			.told_serving = true,
+			.last_command = LVS_CMD_ACTIVE,
 		};
 	return p;
 }
@@ -75,6 +75,20 @@ static void on_file(struct pulse *p, const struct clu_device *d)
 		clu_out_note(p->out, CLU_ERR, "pulse.file", p->setup.file, "", "faulty", p->file_fault, NULL);
 }
 
+static void on_reload(struct pulse *p, const struct clu_device *d)
+{
+	struct lvs_pair *pair = &p->setup.pair, filed;
+
+	p->reload_due = true;
+	if (d->len != sizeof(filed))
+		return;
+	memcpy(&filed, d->data, sizeof(filed));
+	memcpy(pair->commands, filed.commands, sizeof(filed.commands));
+	pair->shell_commands = filed.shell_commands;
+	pair->failback = filed.failback;
+	pair->failback_delay_ms = filed.failback_delay_ms;
+}
+
 static void on_device(struct pulse *p, const struct clu_device *d)
 {
 	if (d->what == PULSE_DEVICE_HEARTBEAT) {
@@ -96,7 +110,9 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 	} else if (d->what == PULSE_DEVICE_DIGEST) {
 		on_file(p, d);
 	} else if (d->what == PULSE_DEVICE_RELOAD) {
-		p->reload_due = true;
+		on_reload(p, d);
+	} else if (d->what == PULSE_DEVICE_NEEDS_RESTART) {
+		snprintf(p->needs_restart, sizeof(p->needs_restart), "%.*s", (int)d->len, d->len ? (const char *)d->data : "");
 	}
 }
 
@@ -125,6 +141,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	if (!p->n_children)
 		return clu_out_error(out);
 	pulse_decide(p);
+	pulse_run_command_if_due(p);
 	pulse_send_if_due(p);
 	if (p->shutting_down && p->state == PULSE_STANDBY && !p->child && !p->command) {
 		pulse_send_heartbeat(p, &p->partner); /* again: if it is lost, the partner waits for deadtime */

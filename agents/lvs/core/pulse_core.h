@@ -13,7 +13,8 @@
  *   STARTING   ACTIVE     lvsd has started
  *              STOPPING   it has failed; the router is UNABLE for a while
  *   ACTIVE     STOPPING   the partner is ACTIVE and ranks higher; or it stands by and stays fitter; or failback;
- *                         or this router is isolated and must give way (is_cut_off()); or monitor_links finds no public link
+ *                         or this router is isolated and must give way (is_cut_off()); or monitor_links finds no public link;
+ *                         or a required track fails
  *              STARTING   lvsd has failed its check; fos: STOPPING, if the partner can serve
  *   STOPPING   STANDBY    lvsd has stopped; a stop that fails is repeated
  *
@@ -38,12 +39,14 @@ enum pulse_device {
 	PULSE_DEVICE_HEARTBEAT, /* action: send on every channel; event: came from the partner on channel `id`, MAC verified */
 	PULSE_DEVICE_LINKS, /* event: `result` is the enum pulse_health that the links allow */
 	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf, and `data` says why lvsd would refuse it, if it would */
-	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
+	PULSE_DEVICE_RELOAD, /* event: SIGHUP; `data` is the struct lvs_pair of the last file that could be parsed */
 	PULSE_DEVICE_FINDINGS, /* event: `data` is a struct pulse_findings */
 	PULSE_DEVICE_BEACON, /* action and event: `id` is an enum pulse_beacon */
+	PULSE_DEVICE_NEEDS_RESTART, /* event: `data` names a changed key that counts only at a start, or is empty */
 };
 
 #define PULSE_FOS_RUNS_HERE 4 /* exit code of "fos --standby" */
+#define PULSE_NEEDS_RESTART "the change of %s is not in force; restart pulse on both routers, the standby first"
 #define PULSE_CHANNELS 2 /* public, private */
 
 struct pulse_heartbeat {

@@ -20,7 +20,7 @@ bool pulse_lacks_file(const struct pulse *p)
 
 enum pulse_health pulse_own_health(const struct pulse *p)
 {
-	if (p->shutting_down || pulse_has_failed(p) || pulse_lacks_file(p) || p->found.no_link[0])
+	if (p->shutting_down || pulse_has_failed(p) || pulse_lacks_file(p) || p->found.no_link[0] || p->found.required_fails)
 		return PULSE_UNABLE;
 	return p->found.isolated && p->links == PULSE_HEALTHY ? PULSE_DEGRADED : p->links;
 }
@@ -99,7 +99,7 @@ static bool awaits_release(const struct pulse *p)
 
 static const char *why_start(const struct pulse *p)
 {
-	if (pulse_own_health(p) == PULSE_UNABLE || (is_cut_off(p) && !p->setup.force_active))
+	if (pulse_own_health(p) == PULSE_UNABLE || ((is_cut_off(p) || p->found.tracks_pending) && !p->setup.force_active))
 		return NULL;
 	/* fos waits for one keepalive, in which a partner that serves answers. */
 	if (p->setup.force_active &&
@@ -154,11 +154,11 @@ static const char *why_fitter(const struct pulse *p)
 /* How long a partner that stands by must stay the better one. */
 static uint64_t steady_ms(const struct pulse *p, bool fitter)
 {
-	uint64_t half = p->setup.pair.deadtime_ms / 2;
+	uint64_t half = p->setup.pair.deadtime_ms / 2, delay = p->setup.pair.failback_delay_ms;
 
 	/* Failback waits until the primary has received the connections. */
 	if (!fitter)
-		return p->setup.pair.deadtime_ms;
+		return delay > p->setup.pair.deadtime_ms ? delay : p->setup.pair.deadtime_ms;
 	/* A track has waited already, by its fall. fitness_program has none. */
 	if (!p->found.program_fails && p->found.reach.failed_tracks > p->partner.fitness.reach.failed_tracks)
 		return 2 * ANSWER_PAUSE_MS;
@@ -198,6 +198,8 @@ static const char *why_stop(struct pulse *p)
 
 	if (p->shutting_down)
 		return "pulse ends";
+	if (p->found.required_fails)
+		return p->found.track_fault;
 	if (p->links == PULSE_UNABLE)
 		return "local link failure";
 	if (is_cut_off(p) && p->now_ms >= pulse_heartbeat_overdue_ms(p))

@@ -18,12 +18,11 @@
 #define LVSD_NOT_STOPPED "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log"
 #define FOS_NOT_STOPPED "the services cannot be stopped; run \"fos --stop\" and look at its log"
 
-static const char *const job_names[NJOBS] = { "--check", "--ensure", "--stop", "--standby", "--reload", "--announce",
-	"active_cmd", "inactive_cmd" };
+static const char *const job_names[JOB_COMMAND] = { "--check", "--ensure", "--stop", "--standby", "--reload", "--announce" };
 
-static uint64_t run(struct pulse *p, enum job job, const char *const *argv, uint32_t deadline_ms)
+static uint64_t run(struct pulse *p, enum job job, const char *const *argv, const char *const *env, uint32_t deadline_ms)
 {
-	struct clu_run r = { .id = ++p->n_children << 8 | job, .argv = argv, .deadline_ms = deadline_ms };
+	struct clu_run r = { .id = ++p->n_children << 8 | job, .argv = argv, .env = env, .deadline_ms = deadline_ms };
 
 	clu_out_run(p->out, &r);
 	return r.id;
@@ -35,21 +34,38 @@ void pulse_run_lvsd(struct pulse *p, enum job job)
 	const char *const argv[] = { p->setup.program, job_names[job], "-c", p->setup.file, p->setup.fos ? NULL : "--director",
 		p->setup.director, NULL };
 
-	p->child = run(p, job, argv, p->setup.fos ? FOS_DEADLINE_MS : LVSD_DEADLINE_MS);
+	p->child = run(p, job, argv, NULL, p->setup.fos ? FOS_DEADLINE_MS : LVSD_DEADLINE_MS);
 }
 
-/* As in Piranha, the command is split at blanks and delays no start or stop. One runs at a time, to keep their order. */
-static void run_command_if_due(struct pulse *p)
+static enum lvs_pair_command due_command(const struct pulse *p)
 {
-	const char *command = p->serving ? p->setup.pair.active_cmd : p->setup.pair.inactive_cmd;
-	const char *const argv[] = { "/bin/sh", "-c", p->setup.pair.shell_commands ? "eval \"$0\"" : "set -f; exec $0",
-		command, NULL };
+	bool has_fault = p->found.required_fails || p->found.no_link[0] || p->links == PULSE_UNABLE;
 
-	if (p->command || p->told_serving == p->serving)
+	if (p->serving)
+		return LVS_CMD_ACTIVE;
+	if (p->shutting_down && *p->setup.pair.commands[LVS_CMD_EXIT])
+		return LVS_CMD_EXIT;
+	return has_fault && *p->setup.pair.commands[LVS_CMD_FAULT] ? LVS_CMD_FAULT : LVS_CMD_INACTIVE;
+}
+
+/*
+ * As in Piranha, the command is split at blanks and delays no start or stop. One runs at a time, to keep their order.
+ * It is in no shell's command line, where "pkill -f haproxy" would find it.
+ */
+void pulse_run_command_if_due(struct pulse *p)
+{
+	const struct lvs_pair *pair = &p->setup.pair;
+	char command[LVS_COMMAND_MAX + sizeof("PULSE_CMD=")];
+	const char *const argv[] = { "/bin/sh", "-c", pair->shell_commands ? "eval \"$PULSE_CMD\"" : "set -f; exec $PULSE_CMD",
+		NULL };
+	const char *const env[] = { command, p->setup.primary ? "PULSE_PRIMARY=1" : "PULSE_PRIMARY=0", NULL };
+
+	if (p->command || p->last_command == due_command(p))
 		return;
-	p->told_serving = p->serving;
-	if (*command)
-		p->command = run(p, p->serving ? JOB_ACTIVE_CMD : JOB_INACTIVE_CMD, argv, COMMAND_DEADLINE_MS);
+	p->last_command = due_command(p);
+	snprintf(command, sizeof(command), "PULSE_CMD=%s", pair->commands[p->last_command]);
+	if (*pair->commands[p->last_command])
+		p->command = run(p, JOB_COMMAND, argv, env, COMMAND_DEADLINE_MS);
 }
 
 /* The only writer of the state. */
@@ -78,7 +94,7 @@ void pulse_move(struct pulse *p, enum pulse_state to, const char *why)
 	p->warning[0] = '\0';
 	if (to == PULSE_ACTIVE || to == PULSE_STOPPING) {
 		p->serving = to == PULSE_ACTIVE;
-		run_command_if_due(p);
+		pulse_run_command_if_due(p);
 	}
 	if (to == PULSE_STARTING || to == PULSE_STOPPING)
 		pulse_run_lvsd(p, to == PULSE_STARTING ? JOB_START : JOB_STOP);
@@ -149,15 +165,14 @@ static void keep_warning(struct pulse *p, const char *output)
 void pulse_on_child(struct pulse *p, const struct clu_child_end *e)
 {
 	enum job job = (enum job)(e->id & 0xff);
+	const char *name = job == JOB_COMMAND ? lvs_command_names[p->last_command] : job_names[job];
 	int code = e->start_error || e->timed_out ? -1 : e->exit_code;
 
 	if (code && !(code == LVSD_NOT_RUNNING && p->state == PULSE_PROBING))
-		clu_out_note(p->out, CLU_ERR, "pulse.child", job_names[job], "", "failed",
+		clu_out_note(p->out, CLU_ERR, "pulse.child", name, "", "failed",
 			e->start_error ? strerror(-e->start_error) : e->tail, "exit=%d timed_out=%d", e->exit_code, e->timed_out);
-	if (e->id == p->command) {
+	if (e->id == p->command)
 		p->command = 0;
-		run_command_if_due(p);
-	}
 	if (e->id != p->child)
 		return;
 	p->child = 0;

@@ -4,6 +4,11 @@
 
 #include "pulse_core_priv.h"
 
+static bool wants_failback(const struct pulse *p)
+{
+	return p->setup.pair.failback && p->setup.primary && p->now_ms >= p->no_failback_until_ms && !p->found.tracks_pending;
+}
+
 /* echo: the received heartbeat that this one confirms. */
 void pulse_send_heartbeat(struct pulse *p, const struct pulse_heartbeat *echo)
 {
@@ -11,7 +16,7 @@ void pulse_send_heartbeat(struct pulse *p, const struct pulse_heartbeat *echo)
 		.state = p->state,
 		.fitness = pulse_own_fitness(p),
 		.primary = p->setup.primary,
-		.wants_failback = p->setup.pair.failback && p->setup.primary && p->now_ms >= p->no_failback_until_ms,
+		.wants_failback = wants_failback(p),
 		.ending = p->shutting_down,
 		.fos = p->setup.fos,
 		.piranha = p->partner.piranha,

@@ -20,9 +20,7 @@ enum job { JOB_CHECK,
 	JOB_STANDBY,
 	JOB_RELOAD,
 	JOB_ANNOUNCE,
-	JOB_ACTIVE_CMD,
-	JOB_INACTIVE_CMD,
-	NJOBS };
+	JOB_COMMAND };
 
 struct pulse {
 	struct pulse_setup setup;
@@ -40,9 +38,10 @@ struct pulse {
 	char warning[256]; /* of the last good check */
 	char failure[256]; /* what the last failed start or check said */
 	char file_fault[256]; /* why lvsd would refuse lvs.cf; "" = it would not */
+	char needs_restart[32]; /* a key that has changed, and counts only at a start; "" = none */
 	bool serving; /* active_cmd is due or ran last, not inactive_cmd */
-	bool told_serving; /* active_cmd ran last */
-	uint64_t command; /* the active_cmd or inactive_cmd that runs, 0 = none */
+	enum lvs_pair_command last_command;
+	uint64_t command; /* its id while it runs, 0 = none */
 	uint64_t incarnation, digest;
 	uint64_t child, n_children; /* the lvsd command that runs, 0 = none */
 	unsigned failed_checks, announcements_due;
@@ -79,6 +78,7 @@ void pulse_send_beacon_if_due(struct pulse *p);
 
 /* pulse_core_jobs.c */
 void pulse_run_lvsd(struct pulse *p, enum job job);
+void pulse_run_command_if_due(struct pulse *p);
 void pulse_move(struct pulse *p, enum pulse_state to, const char *why);
 void pulse_on_child(struct pulse *p, const struct clu_child_end *e);
 

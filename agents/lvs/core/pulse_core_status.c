@@ -32,17 +32,21 @@ void pulse_dump(const void *core, struct clu_buf *ret)
 	struct tm tm;
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", pulse_state_names[p->state],
-		shown_health(pulse_own_health(p), *warning));
+		shown_health(pulse_own_health(p), *warning || *p->needs_restart));
 	if (pulse_has_failed(p))
 		clu_buf_printf(ret, "failure: %s\n", p->failure);
 	else if (pulse_lacks_file(p))
 		clu_buf_printf(ret, "failure: %s\n", p->file_fault);
 	else if (p->found.no_link[0])
 		clu_buf_printf(ret, "failure: device %s has no link\n", p->found.no_link);
+	else if (p->found.required_fails)
+		clu_buf_printf(ret, "failure: %s\n", p->found.track_fault);
 	else if (p->found.isolated)
 		clu_buf_str(ret, "failure: no gateway or neighbour answers on the public network\n");
 	if (*warning)
 		clu_buf_printf(ret, "warning: %s%s\n", warning, p->found.reach.failed_tracks ? "; the log says why" : "");
+	else if (*p->needs_restart)
+		clu_buf_printf(ret, "warning: " PULSE_NEEDS_RESTART "\n", p->needs_restart);
 	if (p->found.reach.failed_tracks)
 		clu_buf_printf(ret, "unfit: %s\n", p->found.track_fault);
 	put_reach("reach", &p->found.reach, ret);

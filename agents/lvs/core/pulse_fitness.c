@@ -3,6 +3,24 @@
 
 #include "pulse_fitness.h"
 
+#include <stdio.h>
+
+void pulse_findings_add_tracks(struct pulse_findings *f, const struct clu_tracks *all)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+
+	f->reach.failed_tracks = (uint8_t)clu_tracks_failing(all, &why);
+	snprintf(f->track_fault, sizeof(f->track_fault), "%s", clu_buf_text(&why));
+	clu_buf_free(&why);
+	if (!clu_tracks_known(all))
+		f->reach.plan = 0;
+	for (const struct clu_track *t = all->at; t < all->at + all->n; t++) {
+		f->program_fails |= t->fails && t->spec.no_shell;
+		f->required_fails |= t->fails && t->spec.required;
+		f->tracks_pending |= !t->spec.no_shell && (!t->known || (t->fails && !f->reach.plan));
+	}
+}
+
 static bool comparable(const struct pulse_fitness *a, const struct pulse_fitness *b)
 {
 	return a->reach.plan && b->reach.plan;

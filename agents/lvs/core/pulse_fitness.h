@@ -31,6 +31,8 @@ struct pulse_findings {
 	bool connected; /* a host on the heartbeat's network has answered in the last round */
 	bool has_other_clients; /* another public network than that of the heartbeat works */
 	bool program_fails; /* fitness_program is among the failed tracks */
+	bool required_fails;
+	bool tracks_pending; /* a track has no verdict yet, or the partner cannot compare its failure yet */
 	char track_fault[128]; /* which tracks fail */
 	struct pulse_reach reach;
 };
@@ -49,6 +51,8 @@ struct pulse_fitness {
 	bool was_cut_off; /* now or within the last deadtime */
 };
 
+/* Completes the findings of a round of the survey. */
+void pulse_findings_add_tracks(struct pulse_findings *f, const struct clu_tracks *all);
 /* Above 0: a is fitter than b. 0: neither is. */
 int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitness *b);
 /* The same for two routers that both serve: of equally fit ones, the one that clients have reached all along stays. */

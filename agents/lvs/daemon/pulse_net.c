@@ -38,6 +38,9 @@ struct net {
 	qb_loop_signal_handle hangup;
 	unsigned ticks;
 	uint64_t digest;
+	struct lvs_pair filed; /* with key_file: of the last file that could be parsed */
+	char key_file[LVS_TEXT_MAX];
+	const char *needs_restart;
 	struct pulse_neigh *neigh; /* of a pair that runs lvsd */
 };
 
@@ -181,6 +184,60 @@ static void follow_file(struct net *n, const struct clu_buf *text, struct clu_bu
 	clu_buf_free(&ignored);
 }
 
+/* Whoever uses the file reports its faults. */
+static void read_pair(struct net *n, const struct clu_buf *text)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+
+	if (text->len && lvs_conf_parse(n->setup->core.file, text->data, text->len, false, &conf, &ignored, &ignored) >= 0) {
+		n->filed = conf->pair;
+		memcpy(n->key_file, conf->key_file, sizeof(n->key_file));
+	}
+	lvs_conf_free(conf);
+	clu_buf_free(&ignored);
+}
+
+static bool has_other_key(const struct net *n)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvs_key key = { .set = false };
+	int r = lvs_key_load(n->key_file, &key, &ignored);
+
+	clu_buf_free(&ignored);
+	return r < 0 || memcmp(key.bytes, n->setup->key.bytes, sizeof(key.bytes)) != 0;
+}
+
+/* A router that changed one of these alone could lose its partner. "": none has changed. */
+static const char *changed_start_key(const struct net *n)
+{
+	const struct lvs_pair *a = &n->setup->core.pair, *b = &n->filed;
+
+	if (strcmp(a->primary, b->primary) || strcmp(a->primary_private, b->primary_private))
+		return "the primary";
+	if (strcmp(a->backup, b->backup) || strcmp(a->backup_private, b->backup_private) || a->backup_active != b->backup_active)
+		return "the backup";
+	if (a->keepalive_ms != b->keepalive_ms || a->deadtime_ms != b->deadtime_ms)
+		return "keepalive or deadtime";
+	if (a->port != b->port)
+		return "heartbeat_port";
+	if (a->monitor_links != b->monitor_links)
+		return "monitor_links";
+	return has_other_key(n) ? "heartbeat_key" : "";
+}
+
+static void tell_needs_restart(struct net *n)
+{
+	const char *key = changed_start_key(n);
+
+	if (!strcmp(key, n->needs_restart))
+		return;
+	n->needs_restart = key;
+	if (*key)
+		clu_log(CLU_WARNING, PULSE_NEEDS_RESTART, key);
+	clu_shell_device_said(n->shell, &(struct clu_device){ PULSE_DEVICE_NEEDS_RESTART, 0, 0, key, strlen(key) });
+}
+
 /* FNV-1a; a file that cannot be read counts as empty, and so differs. */
 static void tell_digest(struct net *n)
 {
@@ -192,6 +249,7 @@ static void tell_digest(struct net *n)
 	if (digest != n->digest) {
 		struct clu_device file = { .what = PULSE_DEVICE_DIGEST, .id = digest };
 
+		read_pair(n, &text);
 		if (n->neigh) {
 			follow_file(n, &text, &errs);
 			file.data = clu_buf_text(&errs);
@@ -200,6 +258,7 @@ static void tell_digest(struct net *n)
 		clu_shell_device_said(n->shell, &file);
 	}
 	n->digest = digest;
+	tell_needs_restart(n);
 	clu_buf_free(&text);
 	clu_buf_free(&errs);
 }
@@ -216,7 +275,10 @@ static void on_tick(void *data)
 
 static int32_t on_hangup(int32_t sig, void *data)
 {
-	tell(data, PULSE_DEVICE_RELOAD, 0, 0);
+	struct net *n = data;
+
+	tell_digest(n);
+	clu_shell_device_said(n->shell, &(struct clu_device){ PULSE_DEVICE_RELOAD, 0, 0, &n->filed, sizeof(n->filed) });
 	return 0;
 }
 
@@ -322,7 +384,8 @@ static void *net_open(struct clu_shell *shell, void *loop, void *opt_ctx, const 
 
 	if (!n)
 		return NULL;
-	*n = (struct net){ .shell = shell, .loop = loop, .setup = opt_ctx, .fds = { -1, -1 } };
+	*n = (struct net){ .shell = shell, .loop = loop, .setup = opt_ctx, .fds = { -1, -1 }, .needs_restart = "" };
+	n->filed = n->setup->core.pair;
 	for (unsigned i = 0; i < n->setup->n_channels; i++) {
 		int r = open_channel(n, i);
 

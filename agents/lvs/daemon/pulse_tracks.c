@@ -3,7 +3,6 @@
 
 #include "pulse_tracks.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,8 +38,8 @@ static void check(struct pulse_tracks *p, struct clu_track *t)
 		if (clu_track_link(t, hwip_link_get(p->hwip, t->spec.link, 0, &link, NULL, 0) == 0 && link.carrier, lvs_now_ms()))
 			log_change(t);
 	} else if (lvs_now_ms() >= clu_track_deadline(t)) {
-		const char *argv[5];
-		struct clu_run run = clu_track_run(t, ++p->n_runs, argv);
+		struct clu_track_env env;
+		struct clu_run run = clu_track_run(t, ++p->n_runs, NULL, &env);
 
 		clu_children_run(p->children, &run);
 	}
@@ -78,17 +77,8 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 
 void pulse_tracks_poll(struct pulse_tracks *p, struct pulse_findings *f)
 {
-	struct clu_buf why = CLU_BUF_INIT;
-
 	check_all(p);
-	f->reach.failed_tracks = (uint8_t)clu_tracks_failing(&p->all, &why);
-	snprintf(f->track_fault, sizeof(f->track_fault), "%s", clu_buf_text(&why));
-	f->program_fails = false;
-	for (const struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++)
-		f->program_fails |= t->fails && t->spec.no_shell;
-	if (!clu_tracks_known(&p->all))
-		f->reach.plan = 0;
-	clu_buf_free(&why);
+	pulse_findings_add_tracks(f, &p->all);
 }
 
 void pulse_tracks_configure(struct pulse_tracks *p, const struct lvs_conf *conf)

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <glob.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -15,6 +16,8 @@
 #include "lvs_site.h"
 #include "lvs_text.h"
 #include "lvsd.h"
+
+#define SCRIPT_USER "keepalived_script" /* keepalived's default, where that user exists */
 
 static const char help[] =
 	"usage: lvs_convert [OPTION]... FILE...\n"
@@ -140,5 +143,7 @@ int main(int argc, char **argv)
 		fputs("lvs_convert: --routers takes one name for each file, with commas between them\n", stderr);
 		return LVSD_USAGE;
 	}
+	site.opts.for_pulse = !strcmp(to, "lvs.cf");
+	site.opts.script_user = getpwnam(SCRIPT_USER) ? SCRIPT_USER : NULL;
 	return convert(&site, to);
 }

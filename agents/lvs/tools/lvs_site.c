@@ -89,20 +89,17 @@ static int put_element(struct lvs_site *site, const char *file, const struct lvs
 	return r;
 }
 
-static void put_command(const char *key, const char *command, struct clu_buf *ret)
+/* prelude: sets the variable LVS_PRIORITY. */
+static void put_file(const struct lvs_conf *conf, const char *prelude, struct clu_buf *ret)
 {
-	char quote = strchr(command, '"') ? '\'' : '"';
+	clu_buf_str(ret, conf->pair.shell_commands ? "shell_commands = 1\n" : "");
+	for (unsigned i = 0; conf->pair.shell_commands && i < LVS_NCOMMANDS; i++) {
+		const char *command = conf->pair.commands[i];
+		char quote = strchr(command, '"') ? '\'' : '"';
 
-	if (*command)
-		clu_buf_printf(ret, "%s = %c%s%c\n", key, quote, command, quote);
-}
-
-static void put_file(const struct lvs_conf *conf, struct clu_buf *ret)
-{
-	if (conf->pair.shell_commands) {
-		clu_buf_str(ret, "shell_commands = 1\n");
-		put_command("active_cmd", conf->pair.active_cmd, ret);
-		put_command("inactive_cmd", conf->pair.inactive_cmd, ret);
+		if (*command)
+			clu_buf_printf(ret, "%s = %c%s%s%c\n", lvs_command_names[i], quote,
+				strstr(command, "$" LVS_PRIORITY) ? prelude : "", command, quote);
 	}
 	lvs_conf_dump(conf, ret);
 }
@@ -118,7 +115,7 @@ int lvs_site_single(struct lvs_site *site, bool xml)
 	if (r >= 0 && xml) {
 		r = put_element(site, router->file, conf, site->name, 0);
 	} else if (r >= 0) {
-		put_file(conf, &site->out);
+		put_file(conf, "", &site->out);
 		r = parse_again(site, &site->out, false);
 	}
 	lvs_conf_free(conf);
@@ -196,8 +193,8 @@ static void warn_if_different(struct lvs_site *site, const struct member *used, 
 	struct clu_buf a = CLU_BUF_INIT, b = CLU_BUF_INIT;
 	const char *p, *q;
 
-	put_file(used->conf, &a);
-	put_file(other->conf, &b);
+	put_file(used->conf, "", &a);
+	put_file(other->conf, "", &b);
 	for (p = clu_buf_text(&a), q = clu_buf_text(&b); strchr(p, '\n') && !strncmp(p, q, strcspn(p, "\n") + 1);) {
 		q += strcspn(p, "\n") + 1;
 		p += strcspn(p, "\n") + 1;
@@ -212,6 +209,18 @@ static void warn_if_different(struct lvs_site *site, const struct member *used, 
 	clu_buf_free(&b);
 }
 
+/* Why a failed track with a weight has moved nothing; NULL: it has. */
+static const char *why_weight_is_void(const struct lvs_election *first, const struct lvs_election *second)
+{
+	if (!first->least_weight)
+		return NULL;
+	if (first->priority == LVS_OWNER_PRIORITY)
+		return "priority 255 prevented that";
+	if (!second->preempts)
+		return "nopreempt prevented that";
+	return first->least_weight <= first->priority - second->priority ? "its weight was too small for that" : NULL;
+}
+
 static void warn_of_group(struct lvs_site *site, const struct group *g)
 {
 	const struct lvs_election *first = &g->members[0].election, *second = &g->members[1].election;
@@ -220,10 +229,9 @@ static void warn_of_group(struct lvs_site *site, const struct group *g)
 	if (g->n == 1 || first->n_peers >= g->n)
 		clu_buf_printf(&site->warns, "%s:%u: warning: the file of a partner of %s is missing, so that router takes no part\n", file,
 			first->line, first->name);
-	if (g->n > 1 && first->least_weight && (!second->preempts || first->least_weight <= first->priority - second->priority))
+	if (g->n > 1 && why_weight_is_void(first, second))
 		clu_buf_printf(&site->warns, "%s:%u: warning: a failed track of %s now moves the addresses; under keepalived %s\n", file,
-			first->line, first->name,
-			second->preempts ? "its weight was too small for that" : "nopreempt prevented that");
+			first->line, first->name, why_weight_is_void(first, second));
 	for (unsigned i = 1; i < g->n; i++)
 		warn_if_different(site, &g->members[0], &g->members[i]);
 }
@@ -288,13 +296,19 @@ static bool fails_back(const struct group *g)
 static int put_pair(struct lvs_site *site, const struct groups *all)
 {
 	const struct group *g = &all->at[0];
-	double advert_s = g->members[0].election.advert_ms / 1000.0;
+	const struct lvs_election *first = &g->members[0].election;
+	double advert_s = first->advert_ms / 1000.0;
+	char prelude[80];
 
 	if (all->n != 1)
 		return refuse(site, site->routers[1].file, "the routers have different floating addresses; name the two files of one pair");
 	clu_buf_printf(&site->out, "primary = %s\nbackup = %s\nbackup_active = 1\nfailback = %d\nkeepalive = %g\ndeadtime = %g\n",
 		host_of(g, 0), host_of(g, 1), fails_back(g), advert_s, 3 * advert_s);
-	put_file(g->members[0].conf, &site->out);
+	if (fails_back(g) && first->preempt_delay_s)
+		clu_buf_printf(&site->out, "failback_delay = %u\n", first->preempt_delay_s);
+	snprintf(prelude, sizeof(prelude), "export " LVS_PRIORITY "=$((PULSE_PRIMARY ? %u : %u)); ", first->priority,
+		g->members[1].election.priority);
+	put_file(g->members[0].conf, prelude, &site->out);
 	return parse_again(site, &site->out, false);
 }
 

@@ -183,10 +183,9 @@ static void check(struct rg *rg, const struct tracked *t, struct clu_track *trac
 		if (clu_track_link(track, strstr(clu_buf_text(&rg->tracks->links), word) != NULL, rg->now_ms))
 			note_verdict(rg, t, track);
 	} else if (rg->now_ms >= clu_track_deadline(track)) {
-		const char *argv[5], *env[] = { rg->opt.event_path, NULL };
-		struct clu_run run = clu_track_run(track, rg->next_child++, argv);
+		struct clu_track_env env;
+		struct clu_run run = clu_track_run(track, rg->next_child++, rg->opt.event_path, &env);
 
-		run.env = env;
 		run.name = "track";
 		clu_out_run(rg->out, &run);
 	}
@@ -244,7 +243,7 @@ static struct fitness measure(const struct tracked *t)
 
 	for (const struct router *r = t->routers; r; r = r->next) {
 		if (r->report.lacks_link)
-			f.ability = RG_UNABLE;
+			f = (struct fitness){ RG_UNABLE, .shortfall = 1 }; /* worse than a start that may fail */
 		networks += r->report.lost_networks;
 		tracks += r->report.failed_tracks;
 		servers += r->report.silent_servers;

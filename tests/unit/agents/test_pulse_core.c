@@ -282,7 +282,7 @@ static void test_active_cmd_does_not_run_for_a_start_that_fails(void **state)
 	struct sim_pair w;
 
 	sim_pair_init(&w, 14, 0);
-	strcpy(w.setup.pair.active_cmd, "true");
+	strcpy(w.setup.pair.commands[LVS_CMD_ACTIVE], "true");
 	w.r[1].broken = true;
 	sim_pair_start(&w, 1);
 	sim_pair_pass(&w, 5000);
@@ -382,8 +382,8 @@ static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
 {
 	static const char results[] = "+--+---+-++", verdicts[] = "++++++----+";
 	const struct clu_track_spec specs[] = {
-		{ "uplink", "", "eth1", 1, 1, 2, 1, false },
-		{ "proxy", "true", "", 1, 1, 3, 2, false },
+		{ "uplink", "", "eth1", 1, 1, 2, 1, false, false },
+		{ "proxy", "true", "", 1, 1, 3, 2, false, false },
 	};
 	struct clu_tracks all = { .n = 0 };
 
@@ -399,6 +399,47 @@ static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
 	assert_false(clu_track_link(&all.at[0], false, 2));
 	assert_false(clu_track_link(&all.at[0], false, 1001));
 	assert_true(clu_track_link(&all.at[0], false, 1002));
+}
+
+static void test_router_starts_and_fails_back_only_with_a_verdict_of_its_tracks(void **state)
+{
+	struct sim_pair w;
+
+	sim_pair_init(&w, 16, SIM_PAIR_NETWORK | SIM_PAIR_FAILBACK);
+	w.setup.pair.failback_delay_ms = 20000;
+	w.r[0].tracks.n = 1;
+	sim_pair_start(&w, 0);
+	sim_pair_start(&w, 1);
+	sim_pair_pass(&w, 3000);
+	w.r[0].tracks.at[0] = (struct clu_track){ .known = true, .fails = true };
+	sim_pair_pass(&w, 3000);
+	w.r[0].tracks.at[0] = (struct clu_track){ .known = false };
+	sim_pair_pass(&w, 30000);
+	w.r[0].tracks.at[0].known = true;
+	sim_pair_pass(&w, 19000);
+	assert_serves(w, 1);
+	assert_int_equal(w.r[0].starts, 0);
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 0);
+	end(&w);
+}
+
+static void test_last_router_stops_only_for_a_required_track(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 16, SIM_PAIR_NETWORK);
+	sim_pair_kill(&w, 1, true);
+	w.r[0].tracks = (struct clu_tracks){ .at[0] = { .known = true, .fails = true }, .n = 1 };
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 0);
+	w.r[0].tracks.at[0].spec.required = true;
+	sim_pair_pass(&w, 3000);
+	assert_false(w.r[0].serving);
+	w.r[0].tracks.at[0].fails = false;
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 0);
+	end(&w);
 }
 
 static void test_of_two_active_routers_the_one_that_was_cut_off_stops(void **state)
@@ -473,6 +514,8 @@ int main(void)
 		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
 		cmocka_unit_test(test_isolated_router_keeps_its_inside_clients_until_the_partner_can_serve),
 		cmocka_unit_test(test_track_changes_its_verdict_by_fall_and_rise),
+		cmocka_unit_test(test_router_starts_and_fails_back_only_with_a_verdict_of_its_tracks),
+		cmocka_unit_test(test_last_router_stops_only_for_a_required_track),
 		cmocka_unit_test(test_of_two_active_routers_the_one_that_was_cut_off_stops),
 		cmocka_unit_test(test_silence_isolates_only_where_another_host_than_the_partner_should_answer),
 	};

@@ -175,7 +175,7 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 	}
 	if (rg_probe_find(r->name) < RG_NPROBES || (r->name && !strcmp(r->name, "track"))) {
 		snprintf(c->op, sizeof(c->op), "%s", r->name);
-		snprintf(c->key, sizeof(c->key), "%s", r->argv[2]);
+		snprintf(c->key, sizeof(c->key), "%s", strcmp(r->name, "track") ? r->argv[2] : env(r, "HAWSER_TRACK"));
 		return;
 	}
 	snprintf(c->op, sizeof(c->op), "%s", r->argv[1]);

@@ -7,8 +7,9 @@ RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_sharing.c rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
-	rgmanager/core/defs/rg_preflight_wire.h rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
-	rgmanager/core/place/rg_inherit.c rgmanager/core/report/rg_preflight.c rgmanager/core/report/rg_preflight.h \
+	rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
+	rgmanager/core/place/rg_inherit.c rgmanager/core/report/rg_presence.c rgmanager/core/report/rg_presence.h \
+	rgmanager/core/report/rg_preflight.c rgmanager/core/report/rg_preflight.h \
 	rgmanager/core/request/rg_loss.c rgmanager/core/request/rg_outlook.c \
 	rgmanager/core/defs/rg_probe.c rgmanager/core/defs/rg_probe.h \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h \

@@ -4,22 +4,28 @@
 #include "ccs_veto.h"
 
 #include <netdb.h>
+#include <poll.h>
 #include <string.h>
 
 #include "ccs_rehearsal.h"
 #include "clu_client.h"
+#include "clu_clock.h"
 #include "clu_core.h"
+#include "clu_preflight.h"
 #include "clu_resource.h"
 #include "clu_running.h"
 #include "cman_outcome.h"
 #include "rgmanager.pb-c.h"
 
+#define PROBES_MS 30000
+#define POLL_MS 50
+
 /* The answer may be NULL, also without an error. */
-static int ask_status(Hawser__RgAnswer **ret)
+static int ask(const char *verb, Hawser__RgAnswer **ret)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 
-	q.verb = (char *)"status";
+	q.verb = (char *)verb;
 	*ret = NULL;
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
 		(ProtobufCMessage **)ret);
@@ -82,7 +88,7 @@ static bool removes_needed_node(const struct clu_conf *in_force, const struct cl
 		if (!nodes[i].nodeid || (name && !strcmp(name, nodes[i].name)))
 			continue;
 		if (!a)
-			(void)ask_status(&a);
+			(void)ask("status", &a);
 		if (a && a->status) {
 			needed = is_needed(a->status, &nodes[i], why);
 		} else if (ccs_maintenance(in_force) && clu_running("ccsd")) {
@@ -281,6 +287,71 @@ static bool splits_quorum_disk(const struct clu_conf *in_force, const struct clu
 	return false;
 }
 
+/* Has every member probe all services. NULL: rgmanager does not answer here. */
+static Hawser__RgAnswer *probe_services(void)
+{
+	uint64_t until_ms = clu_clock_ms(CLOCK_MONOTONIC) + PROBES_MS;
+	Hawser__RgAnswer *a;
+
+	(void)ask("preflight", &a);
+	while (a && a->outlook && a->outlook->pending && clu_clock_ms(CLOCK_MONOTONIC) < until_ms) {
+		drop(a);
+		(void)poll(NULL, 0, POLL_MS);
+		(void)ask("outlook", &a);
+	}
+	return a;
+}
+
+/* The finding of a part that runs where no node would keep the service; NULL: none. An owner without a finding has all. */
+static const Hawser__RgFinding *orphaned_part(const Hawser__RgOutlook *o, const Hawser__RgServiceInfo *s)
+{
+	const Hawser__RgFinding *part = NULL;
+	bool owned = s->owner;
+
+	for (size_t i = 0; i < o->n_findings; i++) {
+		const Hawser__RgFinding *f = o->findings[i];
+
+		if (strcmp(f->svc, s->name) != 0)
+			continue;
+		if (!strcmp(f->file, CLU_FOUND_ALL))
+			return NULL;
+		if (!strcmp(f->file, CLU_FOUND_NOTHING))
+			owned = false;
+		else if (!strcmp(f->file, CLU_FOUND_PART))
+			part = f;
+	}
+	return owned ? NULL : part;
+}
+
+/* The end of maintenance mode would stop that part, which may be a database that serves. */
+static bool stops_an_orphaned_part(const struct clu_conf *in_force, struct clu_buf *why)
+{
+	Hawser__RgAnswer *probes = probe_services(), *a = NULL;
+	const Hawser__RgOutlook *o = probes ? probes->outlook : NULL;
+	const Hawser__RgFinding *f = NULL;
+	bool refused = o && o->pending;
+
+	if (refused)
+		clu_buf_str(why, "maintenance mode stays on, since a member has not told in time what runs there: see clustat "
+				 "--survival and try again, or add --force");
+	else if (o)
+		(void)ask("status", &a);
+	for (size_t i = 0; a && a->status && i < a->status->n_services && !f; i++)
+		f = orphaned_part(o, a->status->services[i]);
+	if (f) {
+		const char *node = clu_conf_node_name(in_force, f->nodeid);
+
+		clu_buf_printf(why,
+			"maintenance mode stays on, since only a part of %s runs on %s: %s. Start the rest or stop that part by "
+			"hand, or correct the definition; with --force the cluster stops the part",
+			f->svc, node ? node : "a member", f->why);
+		refused = true;
+	}
+	drop(a);
+	drop(probes);
+	return refused;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
@@ -288,6 +359,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (forced)
 		return false;
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
+		return true;
+	if (ccs_maintenance(in_force) && !ccs_maintenance(new) && stops_an_orphaned_part(in_force, why))
 		return true;
 	if (drops_imported_export(in_force, new, why))
 		return true;

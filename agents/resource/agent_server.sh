@@ -467,6 +467,9 @@ status()
 {
 	if ! recorded_main; then
 		find_processes
+		if [ -z "$main" ] && is_probe && { [ -n "$pids" ] || [ -e "$run" ]; }; then
+			fail "$OCF_ERR_GENERIC" "the server does not run, and was not stopped"
+		fi
 		[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
 		record_main
 	fi

@@ -45,6 +45,12 @@ is_true()
 	return 1
 }
 
+# A probe that answers "not running" spares the resource a stop. So it must not if a stop has anything to do.
+is_probe()
+{
+	[ "${OCF_RESKEY_CRM_meta_interval:-}" = 0 ]
+}
+
 # among WORD LIST
 among()
 {

@@ -66,12 +66,20 @@ hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
 	agents/resource/ip_params.h agents/resource/ip_params.c agents/resource/ip_owner.c agents/resource/mount_hidden.c
 hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/preflight_boot.c \
-	agents/resource/preflight_ports.h agents/resource/preflight_ports.c
+	agents/resource/preflight_ports.h agents/resource/preflight_ports.c \
+	agents/resource/preflight_listen.h agents/resource/preflight_listen.c agents/resource/preflight_devices.h \
+	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c
 hawser_preflight_CFLAGS = $(AM_CFLAGS)
-hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
+hawser_preflight_LDADD = libhwip.la librgcore.la libclubase.la $(NL_LIBS)
+if SYSTEMD_UNITS
+generatordir = $(systemdsystemunitdir)-generators
+generator_PROGRAMS = hawser-generator
+endif
+hawser_generator_SOURCES = agents/resource/boot_generator.c agents/resource/boot_units.c
+hawser_generator_LDADD = librgcore.la libclubase.la
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
-	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid
+	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid agents/resource/setup/mount
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 
@@ -94,3 +102,4 @@ dist_man_MANS += man/hawser-resource-agents.7 man/hawser-postgres.8
 typesamplesdir = $(samplesdir)/types
 dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf \
 	conf/samples/types/replicated-postgresql.conf conf/samples/types/replicated-drbd.conf
+libclucore_la_SOURCES += lib/core/clu_resource_needs.h lib/core/clu_resource_needs.c lib/core/clu_preflight.h lib/core/clu_preflight.c

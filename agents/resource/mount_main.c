@@ -465,6 +465,8 @@ static int run(const char *verb, const struct resource *r)
 		return find(r);
 	if (!strcmp(verb, "vacant"))
 		return vacant(r);
+	if (!strcmp(verb, "unwritten"))
+		return mount_table_top(&r->table, r->dir) ? 0 : hides_no_server(r);
 	if (!strcmp(verb, "record"))
 		return record(r);
 	if (!strcmp(verb, "inside"))
@@ -502,7 +504,9 @@ int main(int argc, char **argv)
 	if (argc == 4 && !strcmp(argv[1], "option"))
 		return check_option(argv[2], argv[3]);
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
-		fputs("usage: hawser-mounts find|vacant|record|inside|users|term|kill|copies-term|copies-kill|unused SOURCE DIR RECORD\n", stderr);
+		fputs("usage: hawser-mounts find|vacant|unwritten|record|inside|users|term|kill|copies-term|copies-kill|unused "
+		      "SOURCE DIR RECORD\n",
+			stderr);
 		return 2;
 	}
 	r.source = argv[2];

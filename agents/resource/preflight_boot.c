@@ -1,85 +1,177 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/* systemd tells which units pull a unit in. Those are followed upwards, until a target of the boot is reached. */
 #include "config.h"
 
 #include "preflight_boot.h"
 
-#include <glob.h>
-#include <limits.h>
-#include <mntent.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
+#include <unistd.h>
 
-/* The targets that every boot reaches. A site's own target may be a resource itself. */
-#define ENABLED "/etc/systemd/system/{multi-user,graphical,default,basic,sysinit,sockets,timers,paths,local-fs,remote-fs}" \
-		".target.{wants,requires}/*"
+#include "boot_units.h"
+#include "clu_capture.h"
+#include "preflight_devices.h"
+#include "preflight_path.h"
 
-/* Returns the links by which units are enabled, and NULL behind the last. */
-static const char *enabled_link(size_t at)
+#define MAX_UNITS 4096
+#define DEADLINE_S 3
+
+static struct unit {
+	char name[BOOT_NAME_MAX];
+	char *shown; /* its block in the output of systemctl; NULL: none */
+	unsigned search; /* the last one that has come by */
+} units[MAX_UNITS];
+static unsigned n_units, n_asked, search;
+
+/* NULL: there are too many. */
+static struct unit *unit_named(const char *name)
 {
-	static glob_t links;
+	for (unsigned i = 0; i < n_units; i++)
+		if (!strcmp(units[i].name, name))
+			return &units[i];
+	if (n_units == MAX_UNITS)
+		return NULL;
+	snprintf(units[n_units].name, BOOT_NAME_MAX, "%s", name);
+	return &units[n_units++];
+}
+
+/* systemctl prints a block for each unit, in the order of its arguments. */
+static void ask_systemd(void)
+{
+	char path[PATH_MAX];
+	const char *argv[MAX_UNITS + 5] = { path, "show", "-pId,WantedBy,RequiredBy,BoundBy,UpheldBy,TriggeredBy", "--" };
+	struct clu_buf out = CLU_BUF_INIT;
+	const char *block = NULL;
+
+	for (unsigned i = n_asked; i < n_units; i++)
+		argv[4 + i - n_asked] = units[i].name;
+	if (!access("/run/systemd/system", F_OK) && preflight_program("systemctl", path) == CLU_A_PRESENT &&
+		clu_capture(argv, DEADLINE_S, &out, NULL) == 0)
+		block = out.data;
+	for (unsigned i = n_asked; i < n_units && block; i++) {
+		const char *end = strstr(block, "\n\n");
+
+		units[i].shown = strndup(block, end ? (size_t)(end - block) : strlen(block));
+		block = end ? end + 2 : NULL;
+	}
+	n_asked = n_units;
+	clu_buf_free(&out);
+}
+
+/* Takes the next name of a unit off a block. systemctl quotes a name that has a backslash. */
+static bool next_name(const char **text, char ret[BOOT_NAME_MAX])
+{
+	size_t n = 0;
+
+	for (const char *c = *text; *c; *text = ++c) {
+		if (n && (*c == ' ' || *c == '\n'))
+			break;
+		if (*c == '=')
+			n = 0;
+		else if (!strchr("\" \n", *c) && strncmp(c, "\\\\", 2) != 0 && n < BOOT_NAME_MAX - 1)
+			ret[n++] = *c;
+	}
+	ret[n] = '\0';
+	return n;
+}
+
+static bool is_boot_target(const char *name)
+{
+	const char *const *target = boot_targets;
+
+	while (*target && strcmp(*target, name) != 0)
+		target++;
+	return *target;
+}
+
+/* cluster.conf may be newer than the generator's last run. */
+static bool is_held(const char *name)
+{
+	static struct boot_units held;
 	static bool tried;
 
-	if (!tried && glob(ENABLED, GLOB_BRACE, NULL, &links) != 0)
-		links.gl_pathc = 0;
+	if (!tried && (access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 || boot_units_read(&held) < 0))
+		held.n = 0;
 	tried = true;
-	return at < links.gl_pathc ? links.gl_pathv[at] : NULL;
+	return boot_units_has(&held, name);
 }
 
-/* A link to /dev/null masks the dependency. */
-static bool is_masked(const char *link)
+static bool will_be_masked(const char *parent, const char *name)
 {
-	struct stat st;
+	char umbrella[BOOT_NAME_MAX];
 
-	return stat(link, &st) == 0 && S_ISCHR(st.st_mode);
+	if (!is_boot_target(parent) && !(boot_umbrella(name, umbrella) && !strcmp(parent, umbrella) && !is_held(parent)))
+		return false;
+	return (boot_has_link(parent, "wants", name, true) || boot_has_link(parent, "requires", name, true)) && is_held(name);
 }
 
-bool preflight_unit_is_enabled(const char *unit)
+/* The unit that a boot target wants, and that leads to this one; NULL: none. */
+static const char *cause_of(const char *name)
 {
-	const char *link;
+	struct unit *u = unit_named(name);
+	char parent[BOOT_NAME_MAX];
+	const char *cause = NULL;
 
-	for (size_t i = 0; (link = enabled_link(i)); i++) {
-		const char *name = strrchr(link, '/') + 1;
-		size_t len = strlen(unit);
-
-		if (!strncmp(name, unit, len) && (!name[len] || !strcmp(name + len, ".service")) && !is_masked(link))
-			return true;
-	}
-	return false;
+	if (!u || u->search == search)
+		return NULL;
+	u->search = search;
+	if (u >= units + n_asked)
+		ask_systemd();
+	for (const char *text = u->shown; text && !cause && next_name(&text, parent);)
+		if (!will_be_masked(parent, name))
+			cause = is_boot_target(parent) ? u->name : cause_of(parent);
+	return cause;
 }
 
-static bool unit_mounts(const char *link, const char *device, bool (*same)(const char *a, const char *b))
+static bool is_pulled_in(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	FILE *f = strcmp(strrchr(link, '.'), ".mount") ? NULL : fopen(link, "re");
-	char line[PATH_MAX], what[1024];
-	bool found = false;
+	const char *cause;
 
-	while (f && !found && fgets(line, sizeof(line), f))
-		found = sscanf(line, " What = %1023s", what) == 1 && same(device, what);
-	if (f)
-		fclose(f);
-	return found;
+	search++;
+	cause = cause_of(name);
+	if (cause)
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%.*s", CLU_PREFLIGHT_DETAIL_MAX - 1, cause);
+	return cause;
 }
 
-bool preflight_in_fstab(const char *device, bool only_auto, bool (*same)(const char *a, const char *b))
+void preflight_boot_expect(const char *unit)
 {
-	FILE *f = setmntent("/etc/fstab", "re");
-	bool found = false;
+	char name[BOOT_NAME_MAX];
 
-	for (const struct mntent *e; f && !found && (e = getmntent(f));)
-		if (!only_auto || !hasmntopt(e, "noauto") || hasmntopt(e, "x-systemd.automount"))
-			found = same(device, e->mnt_fsname);
-	if (f)
-		endmntent(f);
-	return found;
+	if (boot_unit_name(unit, name))
+		(void)unit_named(name);
 }
 
-bool preflight_mounts_at_boot(const char *device, bool (*same)(const char *a, const char *b))
+enum clu_answer preflight_boot_unit(const char *unit, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	bool found = preflight_in_fstab(device, true, same);
-	const char *link;
+	char name[BOOT_NAME_MAX];
 
-	for (size_t i = 0; !found && (link = enabled_link(i)); i++)
-		found = unit_mounts(link, device, same);
-	return found;
+	return boot_unit_name(unit, name) && is_pulled_in(name, detail) ? CLU_A_AT_BOOT : CLU_A_PRESENT;
+}
+
+/* A unit with RequiresMountsFor= mounts a disk of /etc/fstab in spite of noauto. */
+static bool mounts_at_boot(void *detail, const char *folder, bool automatic)
+{
+	char name[BOOT_NAME_MAX];
+
+	if (!boot_mount_unit(folder, ".mount", name))
+		return automatic;
+	return (automatic && !is_held(name)) || is_pulled_in(name, detail);
+}
+
+enum clu_answer preflight_boot_mount(const char *device, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	return preflight_each_configured_mount(device, mounts_at_boot, detail) ? CLU_A_AT_BOOT : CLU_A_PRESENT;
+}
+
+enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	char link[PATH_MAX], path[PATH_MAX];
+
+	snprintf(link, sizeof(link), "/etc/libvirt/qemu/autostart/%s.xml", name);
+	if (preflight_file(link, path) != CLU_A_PRESENT)
+		return CLU_A_PRESENT;
+	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", name);
+	return CLU_A_AT_BOOT;
 }

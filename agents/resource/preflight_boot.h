@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What this node starts by itself at boot, for hawser-preflight. */
+/* What this node would start at its next boot, in spite of hawser-generator. */
 #ifndef PREFLIGHT_BOOT_H
 #define PREFLIGHT_BOOT_H
 
-#include <stdbool.h>
+#include "clu_preflight.h"
 
-bool preflight_unit_is_enabled(const char *unit);
-bool preflight_in_fstab(const char *device, bool only_auto, bool (*same)(const char *a, const char *b));
-/* By /etc/fstab, or by an enabled mount unit. same: do two names mean one device? */
-bool preflight_mounts_at_boot(const char *device, bool (*same)(const char *a, const char *b));
+void preflight_boot_expect(const char *unit); /* so that one call of systemctl asks for all */
+
+/* With CLU_A_AT_BOOT, detail names the enabled unit that is the cause, if there is one. */
+enum clu_answer preflight_boot_unit(const char *unit, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_boot_mount(const char *device, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* hawser-preflight: answers rgmanager's questions about this node (rg_preflight_wire.h). It starts and changes nothing. */
+/* hawser-preflight: answers rgmanager's questions about this node (clu_preflight.h). It starts and changes nothing. */
 #include "config.h"
 
 #include <errno.h>
@@ -13,15 +13,16 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "boot_units.h"
 #include "clu_capture.h"
+#include "clu_clock.h"
 #include "clu_mix.h"
 #include "clu_path.h"
 #include "clu_store.h"
 #include "ip_owner.h"
 #include "ip_params.h"
-#include "mount_hidden.h"
-#include "mount_table.h"
 #include "preflight_boot.h"
+#include "preflight_devices.h"
 #include "preflight_path.h"
 #include "preflight_ports.h"
 
@@ -29,12 +30,13 @@
 #define MAX_FILE (8u << 20)
 #define MAX_ARGUMENTS 32
 #define TOOL_DEADLINE_S 10
+#define RUN_MS 5000 /* then it ends, and rgmanager asks for the rest with a new deadline */
 #define NICE 10
 
 /* Of the question that is being answered; NULL behind the last. */
 static const char *arguments[MAX_ARGUMENTS + 1];
+static char detail[CLU_PREFLIGHT_DETAIL_MAX]; /* of its answer */
 static struct hwip *network;
-static struct mount_table mounts;
 
 /* A tool or file that lists things. It is read once, and only if a question needs it. */
 struct listing {
@@ -52,11 +54,11 @@ static bool has_word(const char *text, const char *word, const char *separators)
 	return false;
 }
 
-static enum rg_answer look_up(const struct listing *l, const char *word, const char *separators)
+static enum clu_answer look_up(const struct listing *l, const char *word, const char *separators)
 {
 	if (!l->known)
-		return RG_A_UNKNOWN;
-	return has_word(clu_buf_text(&l->text), word, separators) ? RG_A_PRESENT : RG_A_MISSING;
+		return CLU_A_UNKNOWN;
+	return has_word(clu_buf_text(&l->text), word, separators) ? CLU_A_PRESENT : CLU_A_MISSING;
 }
 
 /* empty_code: the tool's exit code when it has nothing to list. */
@@ -64,7 +66,7 @@ static const struct listing *of_tool(struct listing *l, const char **argv, int e
 {
 	char path[PATH_MAX];
 
-	if (!l->tried && preflight_program(argv[0], path) == RG_A_PRESENT) {
+	if (!l->tried && preflight_program(argv[0], path) == CLU_A_PRESENT) {
 		int code;
 
 		argv[0] = path;
@@ -85,30 +87,30 @@ static const struct listing *of_file(struct listing *l, const char *path)
 }
 
 /* One alternative is enough. Else the first one that is there tells what is wrong. */
-static enum rg_answer any_of(enum rg_answer (*look)(const char *name, char ret[PATH_MAX]))
+static enum clu_answer any_of(enum clu_answer (*look)(const char *name, char ret[PATH_MAX]))
 {
-	enum rg_answer worst = RG_A_MISSING;
+	enum clu_answer worst = CLU_A_MISSING;
 	char path[PATH_MAX];
 
 	for (const char **name = arguments; *name; name++) {
-		enum rg_answer answer = look(*name, path);
+		enum clu_answer answer = look(*name, path);
 
-		if (answer == RG_A_PRESENT || answer == RG_A_UNKNOWN)
+		if (answer == CLU_A_PRESENT || answer == CLU_A_UNKNOWN)
 			return answer;
-		worst = worst == RG_A_MISSING ? answer : worst;
+		worst = worst == CLU_A_MISSING ? answer : worst;
 	}
 	return worst;
 }
 
-static enum rg_answer digest_of(const char *name, uint32_t *ret)
+static enum clu_answer digest_of(const char *name, uint32_t *ret)
 {
 	struct clu_buf content = CLU_BUF_INIT;
 	char path[PATH_MAX];
-	enum rg_answer answer = preflight_file(name, path);
+	enum clu_answer answer = preflight_file(name, path);
 	uint64_t hash = 0;
 
-	if (answer == RG_A_PRESENT && clu_store_read(path, MAX_FILE, &content) < 0)
-		answer = RG_A_UNKNOWN;
+	if (answer == CLU_A_PRESENT && clu_store_read(path, MAX_FILE, &content) < 0)
+		answer = CLU_A_UNKNOWN;
 	for (size_t i = 0; i < content.len; i++)
 		hash = clu_mix64(hash + 1 + (unsigned char)content.data[i]);
 	*ret = (uint32_t)hash;
@@ -116,168 +118,53 @@ static enum rg_answer digest_of(const char *name, uint32_t *ret)
 	return answer;
 }
 
-static enum rg_answer key(const char *name, uint32_t *digest)
+static enum clu_answer key(const char *name, uint32_t *digest)
 {
 	static struct listing conf;
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/corosync.conf", clu_path(CLU_PATH_RUN));
-	return look_up(of_file(&conf, path), name, " \n") == RG_A_PRESENT ? digest_of(name, digest) : RG_A_UNKNOWN;
+	return look_up(of_file(&conf, path), name, " \n") == CLU_A_PRESENT ? digest_of(name, digest) : CLU_A_UNKNOWN;
 }
 
-/* For UUID=VALUE and the like: returns the value, and puts udev's link into path. NULL: the name has no such tag. */
-static const char *tag_value(const char *name, char path[PATH_MAX])
-{
-	static const char *const tags[][2] = { { "UUID=", "uuid" }, { "LABEL=", "label" }, { "PARTUUID=", "partuuid" },
-		{ "PARTLABEL=", "partlabel" }, { "-U", "uuid" }, { "-L", "label" }, { "--uuid=", "uuid" },
-		{ "--label=", "label" } };
-
-	for (unsigned i = 0; i < sizeof(tags) / sizeof(tags[0]) && !strpbrk(name, "\"'"); i++) {
-		const char *value = name + strnlen(name, strlen(tags[i][0]));
-
-		if (strncmp(name, tags[i][0], strlen(tags[i][0])) != 0)
-			continue;
-		value += *value == ' ';
-		snprintf(path, PATH_MAX, "/dev/disk/by-%s/%s", tags[i][1], value);
-		return value;
-	}
-	return NULL;
-}
-
-static enum rg_answer device(const char *name)
+static enum clu_answer device(const char *name)
 {
 	static struct listing disks;
 	char path[PATH_MAX];
-	const char *value = tag_value(name, path);
+	const char *value = preflight_tag_value(name, path);
 
 	if (*name == '/')
-		return name[1] == '/' ? RG_A_UNKNOWN : preflight_file(name, path);
+		return name[1] == '/' ? CLU_A_UNKNOWN : preflight_file(name, path);
 	if (!value)
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	if (!access(path, F_OK))
-		return RG_A_PRESENT;
+		return CLU_A_PRESENT;
 	/* udev knows nothing of a file system that another node has made. */
 	return look_up(of_tool(&disks, (const char *[]){ "blkid", "-c", "/dev/null", "-o", "value", NULL }, 2), value, "\n");
 }
 
-/* 0: no block device has the name. */
-static dev_t device_number(const char *name)
-{
-	char link[PATH_MAX], path[PATH_MAX];
-	const char *argv[] = { "blkid", "-c", "/dev/null", "-l", "-o", "device", "-t", name, NULL };
-	struct listing found = { .tried = false };
-	struct stat st;
-
-	if (tag_value(name, link)) {
-		/* udev knows nothing of a file system that another node has made. */
-		if (access(link, F_OK) < 0 && *name != '-' && of_tool(&found, argv, 2)->text.len)
-			snprintf(link, sizeof(link), "%.*s", (int)strcspn(found.text.data, "\n"), found.text.data);
-		clu_buf_free(&found.text);
-		name = link;
-	}
-	if (*name != '/' || name[1] == '/' || preflight_file(name, path) != RG_A_PRESENT || stat(path, &st) < 0)
-		return 0;
-	return S_ISBLK(st.st_mode) ? st.st_rdev : 0;
-}
-
-static bool is_same_device(const char *a, const char *b)
-{
-	dev_t number = device_number(a);
-
-	return !strcmp(a, b) || (number && number == device_number(b));
-}
-
-static bool is_mounted_on(const struct mount_entry *e, const char *folder)
-{
-	char path[PATH_MAX], real[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%s", folder);
-	mount_path_tidy(path);
-	return !strcmp(path, e->dir) || (realpath(path, real) && !strcmp(real, e->dir));
-}
-
-/* folder may be NULL. */
-static enum rg_answer idle_device(const char *name, const char *folder, uint32_t *misplaced)
-{
-	dev_t number = device_number(name);
-
-	if (!number || (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
-		return RG_A_UNKNOWN;
-	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++) {
-		/* The mounts of Btrfs have numbers of their own. */
-		if (e->dev != number && (strcmp(e->type, "btrfs") != 0 || device_number(e->source) != number))
-			continue;
-		*misplaced = folder && !is_mounted_on(e, folder);
-		if (!*misplaced)
-			return RG_A_ACTIVE;
-	}
-	return *misplaced ? RG_A_ACTIVE : RG_A_PRESENT;
-}
-
-static enum rg_answer boot_unit(const char *name, const char *disk)
-{
-	bool starts = preflight_unit_is_enabled(name) && (!disk || preflight_in_fstab(disk, false, is_same_device));
-
-	return starts ? RG_A_AT_BOOT : RG_A_PRESENT;
-}
-
-static enum rg_answer ports(uint32_t *taken)
-{
-	char path[PATH_MAX];
-
-	for (const char **name = arguments; *name; name++) {
-		if (preflight_file(*name, path) != RG_A_PRESENT)
-			continue;
-		*taken = preflight_taken_port(*name);
-		return *taken ? RG_A_PORT_TAKEN : RG_A_PRESENT;
-	}
-	return RG_A_UNKNOWN;
-}
-
-/* A folder with a mount on it is not touched. */
-static enum rg_answer vacant_folder(const char *name)
-{
-	char path[PATH_MAX], real[PATH_MAX];
-	pid_t writer;
-
-	if (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0)
-		return RG_A_UNKNOWN;
-	snprintf(path, sizeof(path), "%s", name);
-	mount_path_tidy(path);
-	if (mount_table_top(&mounts, path) || !realpath(path, real) || mount_table_top(&mounts, real))
-		return RG_A_PRESENT;
-	writer = mount_hidden_writer(real);
-	if (writer <= 0)
-		return writer ? RG_A_UNKNOWN : RG_A_PRESENT;
-	/* The service may have started here since the table was read. */
-	mount_table_free(&mounts);
-	if (mount_table_read("/proc/self/mountinfo", &mounts) < 0 || mount_table_top(&mounts, real))
-		return RG_A_UNKNOWN;
-	return RG_A_IN_USE;
-}
-
-static enum rg_answer file_system_type(const char *type)
+static enum clu_answer file_system_type(const char *type)
 {
 	static struct listing loaded, modules;
 	char name[PATH_MAX], path[PATH_MAX];
 	struct utsname u;
 
 	if (!strcmp(type, "auto") || !strcmp(type, "none") || strpbrk(type, ",./") || uname(&u) < 0)
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	snprintf(name, sizeof(name), "mount.%s", type);
-	if (look_up(of_file(&loaded, "/proc/filesystems"), type, "\t\n") != RG_A_MISSING ||
-		preflight_program(name, path) == RG_A_PRESENT)
-		return RG_A_PRESENT;
+	if (look_up(of_file(&loaded, "/proc/filesystems"), type, "\t\n") != CLU_A_MISSING ||
+		preflight_program(name, path) == CLU_A_PRESENT)
+		return CLU_A_PRESENT;
 	snprintf(name, sizeof(name), "fs-%s", type);
 	snprintf(path, sizeof(path), "/lib/modules/%s/modules.alias", u.release);
-	return look_up(of_file(&modules, path), name, " \n") == RG_A_PRESENT ? RG_A_PRESENT : RG_A_MISSING;
+	return look_up(of_file(&modules, path), name, " \n") == CLU_A_PRESENT ? CLU_A_PRESENT : CLU_A_MISSING;
 }
 
 /* From LVM's backup of the metadata and udev's links. LVM itself would open every disk, and could make the stop of one fail. */
-static enum rg_answer volume_group(const char *name)
+static enum clu_answer volume_group(const char *name)
 {
 	struct clu_buf backup = CLU_BUF_INIT;
-	enum rg_answer answer = RG_A_UNKNOWN;
+	enum clu_answer answer = CLU_A_UNKNOWN;
 	char path[PATH_MAX];
 	const char *p = NULL, *end = NULL;
 
@@ -286,7 +173,7 @@ static enum rg_answer volume_group(const char *name)
 		p = strstr(clu_buf_text(&backup), "physical_volumes {");
 	if (p)
 		end = strstr(p, "logical_volumes {");
-	while (p && answer != RG_A_PRESENT) {
+	while (p && answer != CLU_A_PRESENT) {
 		const char *line = strstr(p, "\tid = \"");
 		char uuid[64];
 
@@ -294,16 +181,16 @@ static enum rg_answer volume_group(const char *name)
 			break;
 		p = line + 1;
 		snprintf(path, sizeof(path), "/dev/disk/by-id/lvm-pv-uuid-%s", uuid);
-		answer = access(path, F_OK) ? RG_A_MISSING : RG_A_PRESENT;
+		answer = access(path, F_OK) ? CLU_A_MISSING : CLU_A_PRESENT;
 	}
 	/* udev has no link for a disk that another node has added to a shared group. */
-	if (answer == RG_A_MISSING && strstr(clu_buf_text(&backup), "\tlock_args = "))
-		answer = RG_A_UNKNOWN;
+	if (answer == CLU_A_MISSING && strstr(clu_buf_text(&backup), "\tlock_args = "))
+		answer = CLU_A_UNKNOWN;
 	clu_buf_free(&backup);
 	return answer;
 }
 
-static enum rg_answer drbd_resource(const char *name)
+static enum clu_answer drbd_resource(const char *name)
 {
 	static struct listing resources;
 
@@ -324,20 +211,23 @@ static bool read_address(struct ip_params *ret)
 }
 
 /* A real server behind a router holds the address on its loopback device. */
-static enum rg_answer idle_address(void)
+static enum clu_answer idle_address(void)
 {
 	struct hwip_link link;
 	struct ip_params p;
+	unsigned prefix;
 
 	if (!read_address(&p))
-		return RG_A_UNKNOWN;
-	if (hwip_find(network, &p.address, &link, NULL, NULL, 0) < 0 || !strcmp(link.name, "lo"))
-		return RG_A_PRESENT;
-	return ip_belongs_to_node(network, &p.address) ? RG_A_PRESENT : RG_A_ACTIVE;
+		return CLU_A_UNKNOWN;
+	if (hwip_find(network, &p.address, &link, &prefix, NULL, 0) < 0 || !strcmp(link.name, "lo"))
+		return CLU_A_PRESENT;
+	snprintf(detail, sizeof(detail), "ip address del %.*s/%u dev %s", (int)strcspn(ip_parameter("address"), "/"),
+		ip_parameter("address"), prefix, link.name);
+	return ip_belongs_to_node(network, &p.address) ? CLU_A_PRESENT : CLU_A_ACTIVE;
 }
 
 /* By the function with which the agent "ip" chooses the interface. */
-static enum rg_answer address(void)
+static enum clu_answer address(void)
 {
 	struct hwip_choice choice;
 	struct hwip_link link;
@@ -346,44 +236,44 @@ static enum rg_answer address(void)
 	int r;
 
 	if (!read_address(&p))
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	if (ip_belongs_to_node(network, &p.address))
-		return RG_A_OWN_ADDRESS;
+		return CLU_A_OWN_ADDRESS;
 	choice = (struct hwip_choice){ .only = p.only, .need_carrier = p.monitor_link };
 	r = hwip_choose(network, &p.address, &choice, &link, &prefix, NULL, 0);
 	if (r == -ENOLINK || r == -ENETDOWN)
-		return r == -ENOLINK ? RG_A_NO_CARRIER : RG_A_LINK_DOWN;
+		return r == -ENOLINK ? CLU_A_NO_CARRIER : CLU_A_LINK_DOWN;
 	if (r == -ENODEV && hwip_find(network, &p.address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL)
-		return RG_A_MISSING;
-	return r < 0 ? RG_A_UNKNOWN : RG_A_PRESENT;
+		return CLU_A_MISSING;
+	return r < 0 ? CLU_A_UNKNOWN : CLU_A_PRESENT;
 }
 
-/* RG_Q_SAME_FILE reports a missing file. */
-static enum rg_answer router_file(const char *name, const char *director)
+/* CLU_Q_SAME_FILE reports a missing file. */
+static enum clu_answer router_file(const char *name, const char *director)
 {
 	const char *argv[] = { HAWSER_SBIN_DIR "/lvsd", "--test-start", "-c", name, "--director", director, NULL };
 	struct clu_buf ignored = CLU_BUF_INIT;
 	char path[PATH_MAX];
 	int code;
 
-	if (preflight_file(name, path) != RG_A_PRESENT)
-		return RG_A_UNKNOWN;
+	if (preflight_file(name, path) != CLU_A_PRESENT)
+		return CLU_A_UNKNOWN;
 	code = clu_capture(argv, TOOL_DEADLINE_S, &ignored, NULL);
 	clu_buf_free(&ignored);
 	if (code == EXIT_FAILURE)
-		return RG_A_ROUTER_REFUSES;
-	return code ? RG_A_UNKNOWN : RG_A_PRESENT;
+		return CLU_A_ROUTER_REFUSES;
+	return code ? CLU_A_UNKNOWN : CLU_A_PRESENT;
 }
 
-static enum rg_answer user(const char *name)
+static enum clu_answer user(const char *name)
 {
 	errno = 0;
 	if (getpwnam(name))
-		return RG_A_PRESENT;
-	return !errno || errno == ENOENT ? RG_A_MISSING : RG_A_UNKNOWN;
+		return CLU_A_PRESENT;
+	return !errno || errno == ENOENT ? CLU_A_MISSING : CLU_A_UNKNOWN;
 }
 
-static enum rg_answer unit_file(const char *name)
+static enum clu_answer unit_file(const char *name)
 {
 	static const char *const folders[] = { "/run/systemd/transient", "/run/systemd/generator.early", "/etc/systemd/system",
 		"/etc/systemd/system.attached", "/run/systemd/system", "/run/systemd/generator", "/usr/local/lib/systemd/system",
@@ -391,94 +281,123 @@ static enum rg_answer unit_file(const char *name)
 
 	for (unsigned i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
 		char path[PATH_MAX], found[PATH_MAX];
-		enum rg_answer answer;
+		enum clu_answer answer;
 
 		snprintf(path, sizeof(path), "%s/%s", folders[i], name);
 		answer = preflight_file(path, found);
-		if (answer != RG_A_MISSING)
-			return answer == RG_A_PRESENT && !strcmp(found, "/dev/null") ? RG_A_MASKED : answer;
+		if (answer != CLU_A_MISSING)
+			return answer == CLU_A_PRESENT && !strcmp(found, "/dev/null") ? CLU_A_MASKED : answer;
 	}
-	return RG_A_MISSING;
+	return CLU_A_MISSING;
 }
 
-static enum rg_answer unit(const char *name)
+static enum clu_answer unit(const char *written)
 {
-	const char *suffix = strrchr(name, '.'), *at = strchr(name, '@');
-	char file[300];
-	enum rg_answer answer;
+	char name[BOOT_NAME_MAX], template[2 * BOOT_NAME_MAX];
+	enum clu_answer answer;
 
 	/* The other kinds of units need no file. */
-	if (suffix && !has_word(".service .socket .target .timer .path", suffix, " "))
-		return RG_A_UNKNOWN;
-	snprintf(file, sizeof(file), "%.256s%s", name, suffix ? "" : ".service");
-	answer = unit_file(file);
-	if (answer != RG_A_MISSING || !at)
+	if (!boot_unit_name(written, name) || !has_word(".service .socket .target .timer .path", strrchr(name, '.'), " "))
+		return CLU_A_UNKNOWN;
+	answer = unit_file(name);
+	if (answer != CLU_A_MISSING || !strchr(name, '@'))
 		return answer;
-	snprintf(file, sizeof(file), "%.*s%s", (int)(at + 1 - name), name, suffix ? suffix : ".service");
-	return unit_file(file);
+	snprintf(template, sizeof(template), "%.*s@%s", (int)strcspn(name, "@"), name, strrchr(name, '.'));
+	return unit_file(template);
 }
 
 /* systemd keeps this link while a unit with processes is active. */
-static enum rg_answer idle_unit(const char *name)
+static enum clu_answer idle_unit(const char *written)
 {
-	char path[PATH_MAX];
+	char name[BOOT_NAME_MAX], path[PATH_MAX];
 	struct stat st;
 
-	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%.256s%s", name, strchr(name, '.') ? "" : ".service");
-	return lstat(path, &st) == 0 ? RG_A_ACTIVE : RG_A_PRESENT;
+	if (!boot_unit_name(written, name))
+		return CLU_A_UNKNOWN;
+	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%s", name);
+	if (lstat(path, &st) < 0)
+		return strcmp(strrchr(name, '.'), ".service") ? CLU_A_UNKNOWN : CLU_A_PRESENT;
+	if (snprintf(detail, sizeof(detail), "systemctl stop %s", name) >= (int)sizeof(detail))
+		*detail = '\0';
+	return CLU_A_ACTIVE;
 }
 
-static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
+/* As at the end of maintenance mode, only a check that succeeds counts as active. */
+static enum clu_answer idle_by_agent(void)
+{
+	char **argv = clu_preflight_unquote((char *)arguments[0]), **own = environ;
+	char **env = arguments[1] ? clu_preflight_unquote((char *)arguments[1]) : NULL;
+	int code = -ENOMEM;
+
+	if (argv && env) {
+		environ = env;
+		code = clu_capture((const char *const *)argv, TOOL_DEADLINE_S, NULL, NULL);
+		environ = own;
+	}
+	free(argv);
+	free(env);
+	if (code < 0)
+		return CLU_A_UNKNOWN;
+	return code ? CLU_A_PRESENT : CLU_A_ACTIVE;
+}
+
+static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 {
 	switch (question) {
-	case RG_Q_PROGRAM:
+	case CLU_Q_PROGRAM:
 		return any_of(preflight_program);
-	case RG_Q_FILE:
+	case CLU_Q_FILE:
 		return any_of(preflight_file);
-	case RG_Q_SAME_FILE:
+	case CLU_Q_SAME_FILE:
 		return digest_of(arguments[0], digest);
-	case RG_Q_KEY:
+	case CLU_Q_KEY:
 		return key(arguments[0], digest);
-	case RG_Q_DEVICE:
+	case CLU_Q_DEVICE:
 		return device(arguments[0]);
-	case RG_Q_VACANT:
-		return vacant_folder(arguments[0]);
-	case RG_Q_FSTYPE:
+	case CLU_Q_VACANT:
+		return preflight_vacant_folder(arguments[0], detail);
+	case CLU_Q_FSTYPE:
 		return file_system_type(arguments[0]);
-	case RG_Q_VOLUME_GROUP:
+	case CLU_Q_VOLUME_GROUP:
 		return volume_group(arguments[0]);
-	case RG_Q_DRBD:
+	case CLU_Q_DRBD:
 		return drbd_resource(arguments[0]);
-	case RG_Q_ADDRESS:
+	case CLU_Q_ADDRESS:
 		return address();
-	case RG_Q_ROUTER_FILE:
+	case CLU_Q_ROUTER_FILE:
 		return router_file(arguments[0], arguments[1]);
-	case RG_Q_USER:
+	case CLU_Q_USER:
 		return user(arguments[0]);
-	case RG_Q_UNIT:
+	case CLU_Q_UNIT:
 		return unit(arguments[0]);
-	case RG_Q_PORTS:
-		return ports(digest);
-	case RG_Q_BOOT_UNIT:
-		return boot_unit(arguments[0], arguments[1]);
-	case RG_Q_BOOT_MOUNT:
-		return preflight_mounts_at_boot(arguments[0], is_same_device) ? RG_A_AT_BOOT : RG_A_PRESENT;
-	case RG_Q_IDLE_UNIT:
+	case CLU_Q_PORTS:
+		return preflight_ports(arguments, digest, detail);
+	case CLU_Q_BOOT_UNIT:
+		return preflight_boot_unit(arguments[0], detail);
+	case CLU_Q_BOOT_GUEST:
+		return preflight_boot_guest(arguments[0], detail);
+	case CLU_Q_BOOT_MOUNT:
+		return preflight_boot_mount(arguments[0], detail);
+	case CLU_Q_IDLE_UNIT:
 		return idle_unit(arguments[0]);
-	case RG_Q_IDLE_DEVICE:
-		return idle_device(arguments[0], arguments[1], digest);
-	case RG_Q_IDLE_ADDRESS:
+	case CLU_Q_IDLE_DEVICE:
+		return preflight_idle_device(arguments, digest, detail);
+	case CLU_Q_IDLE_VOLUME:
+		return preflight_idle_volume(arguments, detail);
+	case CLU_Q_IDLE_BY_AGENT:
+		return idle_by_agent();
+	case CLU_Q_IDLE_ADDRESS:
 		return idle_address();
-	case RG_Q_MOUNTPOINT:
+	case CLU_Q_MOUNTPOINT:
 		break;
 	}
-	return RG_A_UNKNOWN;
+	return CLU_A_UNKNOWN;
 }
 
 /* Many resources ask the same, as for their agent. */
 struct question {
 	const char *line;
-	char answer[12];
+	char answer[12 + CLU_PREFLIGHT_DETAIL_MAX];
 };
 
 static int by_line(const void *a, const void *b)
@@ -491,21 +410,24 @@ static int by_line(const void *a, const void *b)
 static void answer_line(struct question *q)
 {
 	char *copy = strdup(q->line), *rest = NULL;
-	enum rg_answer answer = RG_A_UNKNOWN;
+	enum clu_answer answer = CLU_A_UNKNOWN;
 	uint32_t digest = 0;
 	unsigned n = 0;
 
+	memset(arguments, 0, sizeof(arguments));
+	*detail = '\0';
 	if (copy && strtok_r(copy, "\t", &rest))
 		while (n < MAX_ARGUMENTS && (arguments[n] = strtok_r(NULL, "\t", &rest)))
 			n++;
-	arguments[n] = NULL;
 	if (n)
-		answer = answer_to((enum rg_question)q->line[0], &digest);
-	if (answer == RG_A_PORT_TAKEN || (answer == RG_A_ACTIVE && digest) ||
-		(answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY)))
+		answer = answer_to((enum clu_question)q->line[0], &digest);
+	if (answer == CLU_A_PORT_TAKEN || (answer == CLU_A_ACTIVE && digest) ||
+		(answer == CLU_A_PRESENT && (*q->line == CLU_Q_SAME_FILE || *q->line == CLU_Q_KEY)))
 		snprintf(q->answer, sizeof(q->answer), "%c%08x\n", answer, digest);
 	else
 		snprintf(q->answer, sizeof(q->answer), "%c\n", answer);
+	if (*detail && answer != CLU_A_PRESENT && answer != CLU_A_UNKNOWN)
+		snprintf(strchr(q->answer, '\0'), sizeof(detail) + 2, "\t%s\n", detail);
 	free(copy);
 }
 
@@ -516,27 +438,32 @@ static void keep(void *question)
 /* Each answer is written at once: after a timeout rgmanager sees which question hung. */
 static int answer_all(struct question *all, size_t n)
 {
+	uint64_t until_ms = clu_clock_ms(CLOCK_MONOTONIC) + RUN_MS;
 	void *answered = NULL;
 	size_t written = 0;
 	int r = 0;
 
 	for (size_t i = 0; !r && i < n; i++)
-		if (all[i].line[0] == RG_Q_MOUNTPOINT && all[i].line[1])
+		if (all[i].line[0] == CLU_Q_MOUNTPOINT && all[i].line[1])
 			r = preflight_add_mountpoint(all[i].line + 2);
 	for (size_t i = 0; !r && i < n; i++)
-		if (all[i].line[0] == RG_Q_MOUNTPOINT && all[i].line[1])
+		if (all[i].line[0] == CLU_Q_MOUNTPOINT && all[i].line[1])
 			r = preflight_resolve_mountpoint(all[i].line + 2);
-	for (struct question *q = all; !r && q < all + n && written < RG_PREFLIGHT_OUTPUT_MAX; q++) {
-		struct question **first = *q->line == RG_Q_MOUNTPOINT ? NULL : tsearch(q, &answered, by_line);
+		else if (all[i].line[0] == CLU_Q_BOOT_UNIT && all[i].line[1])
+			preflight_boot_expect(all[i].line + 2);
+	for (struct question *q = all; !r && q < all + n && written < CLU_PREFLIGHT_OUTPUT_MAX; q++) {
+		struct question **first = *q->line == CLU_Q_MOUNTPOINT ? NULL : tsearch(q, &answered, by_line);
 
 		if (!first) {
-			r = *q->line == RG_Q_MOUNTPOINT ? 0 : -ENOMEM;
+			r = *q->line == CLU_Q_MOUNTPOINT ? 0 : -ENOMEM;
 			continue;
 		}
 		if (*first == q)
 			answer_line(q);
 		written += strlen((*first)->answer);
 		r = write(STDOUT_FILENO, (*first)->answer, strlen((*first)->answer)) < 0 ? -errno : 0;
+		if (clu_clock_ms(CLOCK_MONOTONIC) > until_ms)
+			break;
 	}
 	tdestroy(answered, keep);
 	return r;
@@ -550,7 +477,7 @@ int main(int argc, char **argv)
 	size_t n = 0, lines = 1, len;
 	int r = -ENOMEM;
 
-	if (argc > 2 || (argc == 2 && strcmp(argv[1], RG_PREFLIGHT_URGENT) != 0)) {
+	if (argc > 2 || (argc == 2 && strcmp(argv[1], CLU_PREFLIGHT_URGENT) != 0)) {
 		fputs("hawser-preflight takes no arguments: rgmanager runs it; see clustat --survival\n", stderr);
 		return 2;
 	}

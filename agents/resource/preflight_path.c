@@ -99,28 +99,28 @@ int preflight_resolve_mountpoint(const char *path)
 	return preflight_add_mountpoint(whole);
 }
 
-enum rg_answer preflight_file(const char *path, char ret[PATH_MAX])
+enum clu_answer preflight_file(const char *path, char ret[PATH_MAX])
 {
 	glob_t found = { 0 };
 	bool matches;
 
 	if (!follow(path, ret))
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	if (!access(ret, F_OK))
-		return RG_A_PRESENT;
+		return CLU_A_PRESENT;
 	if (errno != ENOENT && errno != ENOTDIR)
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	matches = strchr(path, '*') && !glob(path, 0, NULL, &found);
 	if (matches)
 		snprintf(ret, PATH_MAX, "%s", found.gl_pathv[0]);
 	globfree(&found);
-	return matches ? RG_A_PRESENT : RG_A_MISSING;
+	return matches ? CLU_A_PRESENT : CLU_A_MISSING;
 }
 
-static enum rg_answer executable(const char *name, char ret[PATH_MAX])
+static enum clu_answer executable(const char *name, char ret[PATH_MAX])
 {
 	const char *folders = getenv("PATH");
-	enum rg_answer answer;
+	enum clu_answer answer;
 	struct stat st;
 
 	for (const char *p = folders ? folders : ""; !strchr(name, '/');) {
@@ -128,15 +128,15 @@ static enum rg_answer executable(const char *name, char ret[PATH_MAX])
 		int len = (int)strcspn(p, ":");
 
 		if (!*p)
-			return RG_A_MISSING;
+			return CLU_A_MISSING;
 		snprintf(path, sizeof(path), "%.*s/%s", len, p, name);
-		if (preflight_file(path, ret) == RG_A_PRESENT && !access(ret, X_OK))
-			return RG_A_PRESENT;
+		if (preflight_file(path, ret) == CLU_A_PRESENT && !access(ret, X_OK))
+			return CLU_A_PRESENT;
 		p += len + (p[len] == ':');
 	}
 	answer = preflight_file(name, ret);
-	if (answer == RG_A_PRESENT && (stat(ret, &st) < 0 || !S_ISREG(st.st_mode) || access(ret, X_OK) < 0))
-		return RG_A_NOT_EXECUTABLE;
+	if (answer == CLU_A_PRESENT && (stat(ret, &st) < 0 || !S_ISREG(st.st_mode) || access(ret, X_OK) < 0))
+		return CLU_A_NOT_EXECUTABLE;
 	return answer;
 }
 
@@ -146,7 +146,7 @@ static bool lacks_interpreter(const char *script)
 	int fd = open(script, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	ssize_t n = fd < 0 ? 0 : read(fd, head, sizeof(head) - 1);
 	const char *word;
-	enum rg_answer answer;
+	enum clu_answer answer;
 
 	if (fd >= 0)
 		close(fd);
@@ -159,12 +159,12 @@ static bool lacks_interpreter(const char *script)
 	if (!word || *word == '-')
 		return false;
 	answer = executable(word, found);
-	return answer != RG_A_PRESENT && answer != RG_A_UNKNOWN;
+	return answer != CLU_A_PRESENT && answer != CLU_A_UNKNOWN;
 }
 
-enum rg_answer preflight_program(const char *name, char ret[PATH_MAX])
+enum clu_answer preflight_program(const char *name, char ret[PATH_MAX])
 {
-	enum rg_answer answer = executable(name, ret);
+	enum clu_answer answer = executable(name, ret);
 
-	return answer == RG_A_PRESENT && lacks_interpreter(ret) ? RG_A_NO_INTERPRETER : answer;
+	return answer == CLU_A_PRESENT && lacks_interpreter(ret) ? CLU_A_NO_INTERPRETER : answer;
 }

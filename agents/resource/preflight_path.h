@@ -8,15 +8,15 @@
 
 #include <limits.h>
 
-#include "rg_preflight_wire.h"
+#include "clu_preflight.h"
 
 /* All of them first, as they are written; then each once more, to follow the links that lead to it. 0 or -ENOMEM. */
 int preflight_add_mountpoint(const char *path);
 int preflight_resolve_mountpoint(const char *path);
 
-/* A path or a pattern. ret gets the path without links. RG_A_UNKNOWN: it is on a disk of a service. */
-enum rg_answer preflight_file(const char *path, char ret[PATH_MAX]);
+/* A path or a pattern. ret gets the path without links. CLU_A_UNKNOWN: it is on a disk of a service. */
+enum clu_answer preflight_file(const char *path, char ret[PATH_MAX]);
 /* The same for a program, which may also be a name in PATH. A script needs its interpreter. */
-enum rg_answer preflight_program(const char *name, char ret[PATH_MAX]);
+enum clu_answer preflight_program(const char *name, char ret[PATH_MAX]);
 
 #endif

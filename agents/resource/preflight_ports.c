@@ -1,130 +1,134 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What cannot be read with certainty names no port: a wrong alarm would keep a service from a sound node. */
 #include "config.h"
 
 #include "preflight_ports.h"
 
-#include <dirent.h>
-#include <fnmatch.h>
-#include <stdbool.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
+#include <unistd.h>
 
 #include "clu_capture.h"
 #include "clu_store.h"
+#include "preflight_listen.h"
 #include "preflight_path.h"
 
-#define MAX_FILE (8u << 20)
-#define MAX_FILES 2000u
-#define MAX_DEPTH 8u
 #define DEADLINE_S 10
-#define BLANKS " \t\r\"'"
+#define MAX_FILE (1u << 20)
 
-struct scan {
-	char root[PATH_MAX]; /* of relative paths */
-	unsigned files, depth;
-	unsigned conditions; /* open <If...> sections of Apache */
-	uint32_t taken;
+struct server {
+	const char *flags, *file;
+	struct preflight_listen listen;
 };
 
-/* A trial bind could make a real start fail. ss shows a socket for both families as "*". */
-static bool is_taken(unsigned long port)
+/* A trial bind could make a real start fail. To name the owners, ss reads the descriptors of all processes. */
+static const char *sockets(bool with_owners)
 {
-	static struct clu_buf sockets;
-	static bool tried;
-	char path[PATH_MAX], ipv4[32], both[32];
+	static struct clu_buf lists[2];
+	static bool tried[2];
+	char path[PATH_MAX];
 
-	if (!tried && preflight_program("ss", path) == RG_A_PRESENT &&
-		clu_capture((const char *[]){ path, "-Hltn", NULL }, DEADLINE_S, &sockets, NULL) != 0)
-		clu_buf_free(&sockets);
-	tried = true;
-	snprintf(ipv4, sizeof(ipv4), " 0.0.0.0:%lu ", port);
-	snprintf(both, sizeof(both), " *:%lu ", port);
-	return strstr(clu_buf_text(&sockets), ipv4) || strstr(clu_buf_text(&sockets), both);
+	if (!tried[with_owners] && preflight_program("ss", path) == CLU_A_PRESENT &&
+		clu_capture((const char *[]){ path, with_owners ? "-Hltnp" : "-Hltn", NULL }, DEADLINE_S, &lists[with_owners], NULL) != 0)
+		clu_buf_free(&lists[with_owners]);
+	tried[with_owners] = true;
+	return clu_buf_text(&lists[with_owners]);
 }
 
-static void scan_listen(struct scan *s, const char *place, const char *options)
+static bool file_has(const char *path, const char *text)
 {
-	const char *colon = strrchr(place, ':');
-	char *end;
-	unsigned long port = strtoul(colon ? colon + 1 : place, &end, 10);
+	struct clu_buf content = CLU_BUF_INIT;
+	bool has = clu_store_read(path, MAX_FILE, &content) == 0 && memmem(clu_buf_text(&content), content.len, text, strlen(text));
 
-	if (*end || *place == '[' || strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
-		return;
-	if (port && port <= UINT16_MAX && is_taken(port))
-		s->taken = (uint32_t)port;
+	clu_buf_free(&content);
+	return has;
 }
 
-static void scan_file(struct scan *s, const char *name);
-
-/* glob() would follow links onto the disk of a service. */
-static void scan_include(struct scan *s, const char *pattern)
+/* PostgreSQL works in its data folder, which may hold the file. */
+static bool runs_by(long pid, const char *file)
 {
-	char path[2 * PATH_MAX], folder[PATH_MAX], file[2 * PATH_MAX], *last;
-	DIR *d;
+	char path[64], folder[PATH_MAX] = "";
+	ssize_t len;
 
-	snprintf(path, sizeof(path), "%s/%.1024s", *pattern == '/' ? "" : s->root, pattern + (*pattern == '/'));
-	last = strrchr(path, '/');
-	*last++ = '\0';
-	d = preflight_file(path, folder) == RG_A_PRESENT ? opendir(folder) : NULL;
-	if (!d)
-		return;
-	for (const struct dirent *e; !s->taken && (e = readdir(d));) {
-		snprintf(file, sizeof(file), "%s/%s", folder, e->d_name);
-		if (!fnmatch(last, e->d_name, FNM_PERIOD))
-			scan_file(s, file);
+	snprintf(path, sizeof(path), "/proc/%ld/cwd", pid);
+	len = readlink(path, folder, sizeof(folder) - 1);
+	if (len > 1 && !strncmp(file, folder, (size_t)len) && strchr("/", file[len]))
+		return true;
+	snprintf(path, sizeof(path), "/proc/%ld/cmdline", pid);
+	return file_has(path, file);
+}
+
+/* line: of ss, with users:(("NAME",pid=PID,fd=FD),...). */
+static bool is_adopted(const struct server *s, const char *line, char program[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	for (const char *user = line; (user = strstr(user, "(\"")); user++) {
+		const char *pid = strstr(user, ",pid=");
+		char quoted[CLU_PREFLIGHT_DETAIL_MAX + 2];
+
+		if (!pid || sscanf(user, "(\"%15[^\"]", program) != 1)
+			break;
+		snprintf(quoted, sizeof(quoted), "\"%s\"", program);
+		/* A socket unit listens for its service. */
+		if (strchr(s->flags, CLU_PORT_OF_UNIT) && !strcmp(program, "systemd"))
+			return true;
+		if (!strstr(s->listen.programs, quoted))
+			continue;
+		if (strchr(s->flags, CLU_PORT_ADOPTS_ANY) ||
+			(strchr(s->flags, CLU_PORT_ADOPTS_SAME) && runs_by(atol(pid + strlen(",pid=")), s->file)))
+			return true;
 	}
-	closedir(d);
+	return false;
 }
 
-static void scan_statement(struct scan *s, char *text)
+/* ss shows a socket for both families as "*". */
+static bool is_taken(const struct server *s, unsigned at, const char *list, char program[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	char *rest = NULL;
-	const char *word = strtok_r(text, BLANKS, &rest), *value = word ? strtok_r(NULL, BLANKS, &rest) : NULL;
+	bool everywhere = s->listen.ports[at].everywhere && strchr(s->flags, CLU_PORT_AS_WRITTEN), taken = false;
+	char *copy = strdup(list), *lines = copy, address[64], port[8];
 
-	if (word && !strncasecmp(word, "<If", strlen("<If")))
-		s->conditions++;
-	else if (word && s->conditions && !strncasecmp(word, "</If", strlen("</If")))
-		s->conditions--;
-	if (!value || s->conditions)
-		return;
-	if (!strcasecmp(word, "listen"))
-		scan_listen(s, value, rest ? rest : "");
-	else if (!strcasecmp(word, "include") || !strcasecmp(word, "IncludeOptional"))
-		scan_include(s, value);
-	else if (!strcasecmp(word, "ServerRoot") && *value == '/')
-		snprintf(s->root, sizeof(s->root), "%s", value);
-}
+	while (lines && !taken) {
+		const char *line = strsep(&lines, "\n");
 
-static void scan_file(struct scan *s, const char *name)
-{
-	struct clu_buf text = CLU_BUF_INIT;
-	char path[PATH_MAX], *lines = NULL;
-
-	if (s->depth == MAX_DEPTH || ++s->files > MAX_FILES || preflight_file(name, path) != RG_A_PRESENT)
-		return;
-	if (clu_store_read(path, MAX_FILE, &text) == 0)
-		lines = text.data;
-	s->depth++;
-	while (lines && !s->taken) {
-		char *line = strsep(&lines, "\n");
-
-		line[strcspn(line, "#")] = '\0';
-		while (line && !s->taken)
-			scan_statement(s, strsep(&line, ";{}"));
+		if (sscanf(line, "%*s %*s %*s %63[^[:]:%7s", address, port) != 2 || atoi(port) != s->listen.ports[at].number)
+			continue;
+		taken = (everywhere || !strcmp(address, "*") || !strcmp(address, "0.0.0.0")) && !is_adopted(s, line, program);
 	}
-	s->depth--;
-	clu_buf_free(&text);
+	free(copy);
+	return taken;
 }
 
-uint32_t preflight_taken_port(const char *config)
+static bool site_has_changed(const char *unit)
 {
-	const char *slash = strrchr(config, '/');
-	struct scan s = { .taken = 0 };
+	char pattern[PATH_MAX];
+	glob_t found = { 0 };
+	bool changed = false;
 
-	snprintf(s.root, sizeof(s.root), "%.*s", slash ? (int)(slash - config) : 0, config);
-	scan_file(&s, config);
-	return s.taken;
+	snprintf(pattern, sizeof(pattern), "/etc/systemd/system/%s.service{,.d/*.conf}", unit);
+	if (!glob(pattern, GLOB_BRACE, NULL, &found))
+		for (size_t i = 0; i < found.gl_pathc && !changed; i++)
+			changed = file_has(found.gl_pathv[i], "ExecStart=") || file_has(found.gl_pathv[i], "Environment");
+	globfree(&found);
+	return changed;
+}
+
+enum clu_answer preflight_ports(const char *const *arguments, uint32_t *taken, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	struct server s = { .flags = arguments[1], .file = arguments[3] };
+	enum clu_answer found = CLU_A_MISSING;
+	char path[PATH_MAX];
+
+	if (!s.file || (strchr(s.flags, CLU_PORT_OF_UNIT) && site_has_changed(arguments[2])))
+		return CLU_A_UNKNOWN;
+	for (const char *const *file = arguments + 3; *file && found == CLU_A_MISSING; file++) {
+		found = preflight_file(*file, path);
+		s.file = strchr(*file, '*') && found == CLU_A_PRESENT ? path : *file;
+	}
+	preflight_listen_read(arguments[0], found == CLU_A_PRESENT ? s.file : NULL, arguments[2], &s.listen);
+	for (unsigned i = 0; i < s.listen.n; i++)
+		if (is_taken(&s, i, sockets(false), detail) && is_taken(&s, i, sockets(true), detail)) {
+			*taken = s.listen.ports[i].number;
+			return CLU_A_PORT_TAKEN;
+		}
+	return found == CLU_A_PRESENT ? CLU_A_PRESENT : CLU_A_UNKNOWN;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Whether a web server could bind its TCP ports, for hawser-preflight. */
+/* Does another program listen on a TCP port that a server needs? */
 #ifndef PREFLIGHT_PORTS_H
 #define PREFLIGHT_PORTS_H
 
-#include <stdint.h>
+#include "clu_preflight.h"
 
-/* A port that this configuration of nginx or Apache names, and that a process holds on all IPv4 addresses. 0: none. */
-uint32_t preflight_taken_port(const char *config);
+/* arguments: those of CLU_Q_PORTS, ended by NULL. With CLU_A_PORT_TAKEN, detail names the other program. */
+enum clu_answer preflight_ports(const char *const *arguments, uint32_t *taken, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

@@ -44,6 +44,9 @@ enum clu_res_trait {
 	CLU_RES_SESSION = 1 << 11, /* only connects to storage */
 	CLU_RES_OPAQUE = 1 << 12, /* not in the table: it may be anything, storage too */
 	CLU_RES_ANY_FSTYPE = 1 << 13, /* a mount that counts as exclusive unless its fstype is a shared one */
+	CLU_RES_PROBES = 1 << 14, /* Hawser's agent answers a probe with "not running" only if a stop has nothing to do */
+	CLU_RES_IMPORTED = 1 << 15, /* a disk that nodes get by <import> */
+	CLU_RES_LOGICAL_UNIT = 1 << 16, /* of an iSCSI target */
 };
 
 /* What agents call by different names. */

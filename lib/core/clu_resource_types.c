@@ -9,7 +9,7 @@
 #include "clu_resource.h"
 
 #define EXCLUSIVE (CLU_RES_ONE_NODE | CLU_RES_NO_INSTANCES)
-#define DAEMON (CLU_RES_BINDS | CLU_RES_OWN_PROCESSES)
+#define DAEMON (CLU_RES_BINDS | CLU_RES_OWN_PROCESSES | CLU_RES_PROBES)
 #define DATABASE (DAEMON | CLU_RES_NO_INSTANCES)
 #define VENDOR (CLU_RES_ANY_PROCESSES | CLU_RES_NO_INSTANCES)
 #define NEW CLU_RES_SINCE_HAWSER
@@ -34,10 +34,10 @@ static const struct clu_res_type elements[] = {
 	{ "track", .kind = CLU_RES_OTHER },
 	{ "script", CLU_RES_SCRIPT, CLU_RES_ANY_PROCESSES, IS("script", "file"), NEEDS("file") },
 	{ "ip", CLU_RES_ADDRESS, EXCLUSIVE, IS("ip", "address"), .live = "monitor_link link_grace sleeptime duplicate_wait" },
-	{ "fs", CLU_RES_MOUNT, EXCLUSIVE, IS("fs", "device"), MOUNT },
-	{ "clusterfs", CLU_RES_MOUNT, EXCLUSIVE | CLU_RES_CLUSTERED, IS("fs", "device"), MOUNT },
-	{ "netfs", CLU_RES_MOUNT, 0, MOUNT },
-	{ "bind-mount", CLU_RES_MOUNT, 0, MOUNT, NEEDS("source") },
+	{ "fs", CLU_RES_MOUNT, EXCLUSIVE | CLU_RES_PROBES, IS("fs", "device"), MOUNT },
+	{ "clusterfs", CLU_RES_MOUNT, EXCLUSIVE | CLU_RES_CLUSTERED | CLU_RES_PROBES, IS("fs", "device"), MOUNT },
+	{ "netfs", CLU_RES_MOUNT, CLU_RES_PROBES, MOUNT },
+	{ "bind-mount", CLU_RES_MOUNT, CLU_RES_PROBES, MOUNT, NEEDS("source") },
 	{ "iscsi", CLU_RES_VOLUME, CLU_RES_SESSION | NEW, .live = "try_recovery" },
 	{ "mdraid", CLU_RES_VOLUME, EXCLUSIVE | CLU_RES_ARRAY | NEW, IS("mdraid", "md_dev"), NEEDS("mdadm_conf"), .live = "force_stop" },
 	{ "lvm", CLU_RES_VOLUME, EXCLUSIVE, IS("lvm", "vg_name"), PART("lv_name"), .live = "self_fence" },
@@ -45,10 +45,10 @@ static const struct clu_res_type elements[] = {
 	{ "nfsserver", CLU_RES_EXPORT, CLU_RES_NO_INSTANCES, NAMED("nfsserver"), NEEDS("path") },
 	{ "nfsexport", CLU_RES_EXPORT, 0, NEEDS("path") },
 	{ "nfsclient", CLU_RES_EXPORT, 0, NEEDS("path"), .live = "allow_recover" },
-	{ "gnbd_export", CLU_RES_EXPORT, NEW, NEEDS("device") },
+	{ "gnbd_export", CLU_RES_EXPORT, CLU_RES_IMPORTED | NEW, NEEDS("device") },
 	{ "vm", CLU_RES_GUEST, EXCLUSIVE | CLU_RES_TOP, NAMED("vm"), NEEDS("xmlfile"), .live = "no_kill" },
 	{ "lvs", CLU_RES_ROUTER, CLU_RES_ANY_PROCESSES | CLU_RES_NO_INSTANCES, NAMED("lvs"), NEEDS("file") },
-	{ "systemd", CLU_RES_UNIT, NEW, IS("systemd", "unit") },
+	{ "systemd", CLU_RES_UNIT, CLU_RES_PROBES | NEW, IS("systemd", "unit") },
 	{ "apache", CLU_RES_SERVER, DAEMON, NAMED("apache"), SERVER },
 	{ "nginx", CLU_RES_SERVER, DAEMON | NEW, NAMED("nginx"), SERVER },
 	{ "named", CLU_RES_SERVER, DAEMON, NAMED("named"), SERVER },
@@ -98,7 +98,7 @@ static const struct clu_res_type ocf_agents[] = {
 	{ "nfsserver", CLU_RES_EXPORT, CLU_RES_NO_INSTANCES, NAMED("nfsserver"), NEEDS("nfs_shared_infodir") },
 	{ "exportfs", CLU_RES_EXPORT, 0, NAMED(CLU_RES_OCF), NEEDS("directory"), .live = "unlock_on_stop wait_for_leasetime_on_stop" },
 	{ "iSCSITarget", CLU_RES_EXPORT, 0, NAMED(CLU_RES_OCF) },
-	{ "iSCSILogicalUnit", CLU_RES_EXPORT, 0, NAMED(CLU_RES_OCF), NEEDS("path") },
+	{ "iSCSILogicalUnit", CLU_RES_EXPORT, CLU_RES_LOGICAL_UNIT, NAMED(CLU_RES_OCF), NEEDS("path") },
 	{ "VirtualDomain", CLU_RES_GUEST, EXCLUSIVE, IS("vm", "config"), NEEDS("config"),
 		.live = "force_stop shutdown_mode monitor_scripts save_config_on_stop sync_config_on_stop" },
 	{ "Xen", CLU_RES_GUEST, CLU_RES_ONE_NODE, NAMED("vm"), NEEDS("xmfile"), .live = "shutdown_timeout shutdown_acpi monitor_scripts" },

@@ -217,18 +217,31 @@ const char *rg_agents_failure(int error)
 	return error == -EIO ? "exit code is not 0" : strerror(-error);
 }
 
+static int call_by_way_of(const char *setup, struct rg_meta *m)
+{
+	struct clu_buf path = CLU_BUF_INIT;
+
+	clu_buf_printf(&path, "%s/resource-setup/%s", clu_path(CLU_PATH_LIBEXEC), setup);
+	m->setup = path.data;
+	return path.error;
+}
+
 /* The agent as what the catalogue makes of it, called by way of the type's own program where it has one. */
 static int apply_catalogue(const struct clu_node *type, struct rg_meta *m)
 {
 	const char *setup = clu_node_attr(type, "setup");
-	struct clu_buf path = CLU_BUF_INIT;
 	int r = rg_catalogue_apply(type, m);
 
-	if (r < 0 || !setup)
-		return r;
-	clu_buf_printf(&path, "%s/resource-setup/%s", clu_path(CLU_PATH_LIBEXEC), setup);
-	m->setup = path.data;
-	return path.error;
+	return r < 0 || !setup ? r : call_by_way_of(setup, m);
+}
+
+/* type: "ocf:PROVIDER:TYPE". */
+static int apply_ocf_element(const char *type, struct rg_meta *m)
+{
+	bool mounts = clu_res_type(CLU_RES_OCF, strrchr(type, ':') + 1)->attrs[CLU_RES_MOUNTPOINT];
+	int r = rg_meta_as_element(m);
+
+	return r < 0 || !mounts ? r : call_by_way_of("mount", m);
 }
 
 /* For the agents that Hawser ships or lists in its catalogue. A site's agent of the same name speaks for itself. */
@@ -319,7 +332,7 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 			clu_buf_text(&errs));
 	/* What lies below resource.d speaks plain OCF, whatever actions it lists: many list both `status` and `monitor`. */
 	else if (!strncmp(e->type, OCF_PREFIX, strlen(OCF_PREFIX)))
-		r = rg_meta_as_element(e->meta);
+		r = apply_ocf_element(e->type, e->meta);
 	else if (of)
 		r = apply_catalogue(of, e->meta);
 	else if (strcmp(e->meta->type, e->type) != 0)

@@ -7,7 +7,7 @@
 #include "rg_core.h"
 #include "rg_domain.h"
 #include "rg_member.h"
-#include "rg_preflight_wire.h"
+#include "clu_preflight.h"
 #include "sim_identity.h"
 #include "sim_trace.h"
 
@@ -64,7 +64,7 @@ static bool is_by_hand(const struct sim_world *w, const char *resource)
 	return w->now_us < w->by_hand.until_us && !strcmp(w->by_hand.resource, resource);
 }
 
-/* A script is each node's own. So is a device such as /dev/d1 on a node outside of the service's domain. */
+/* A script is each node's own. */
 void sim_by_hand_agent(struct sim_world *w, unsigned node, const char *resource, uint64_t child, bool starts)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
@@ -79,7 +79,7 @@ void sim_by_hand_agent(struct sim_world *w, unsigned node, const char *resource,
 		sim_by_hand_end(w);
 	else if (here && outside && s->local->op.first_stop && !rg_may_hold_tree(s->local))
 		sim_fail(w, "S7: %s is stopped on node %u, which may not run %s and never did", resource, node, s->name);
-	else if (starts && (!strncmp(resource, "ip:", 3) || (!strncmp(resource, "fs:", 3) && !outside)))
+	else if (starts && (!strncmp(resource, "ip:", 3) || !strncmp(resource, "fs:", 3)))
 		sim_fail(w, "S1: %s is started on node %u, and is active by hand on node %u", resource, node, w->by_hand.node);
 }
 
@@ -87,15 +87,15 @@ static char answer(struct sim_world *w, unsigned node, const char *line)
 {
 	char name[SIM_RESOURCE_NAME_MAX];
 
-	if (*line == RG_Q_IDLE_DEVICE)
+	if (*line == CLU_Q_IDLE_DEVICE)
 		sim_identity_name("fs", line + 2, name);
-	else if (*line == RG_Q_IDLE_ADDRESS)
+	else if (*line == CLU_Q_IDLE_ADDRESS)
 		sim_identity_name("ip", strchr(line, '=') + 1, name);
 	else
-		return RG_A_UNKNOWN;
+		return CLU_A_UNKNOWN;
 	if (node == w->by_hand.node && is_by_hand(w, name))
-		return RG_A_ACTIVE;
-	return sim_resource_active(w, node, name) ? RG_A_ACTIVE : RG_A_PRESENT;
+		return CLU_A_ACTIVE;
+	return sim_resource_active(w, node, name) ? CLU_A_ACTIVE : CLU_A_PRESENT;
 }
 
 void sim_preflight(struct sim_world *w, unsigned node, const struct clu_run *run, struct sim_ending *end)
@@ -107,7 +107,7 @@ void sim_preflight(struct sim_world *w, unsigned node, const struct clu_run *run
 	for (char *line = input.data, *next; line && len + 2 < sizeof(end->output) && (next = strchr(line, '\n'));
 		line = next + 1) {
 		*next = '\0';
-		if (*line == RG_Q_MOUNTPOINT)
+		if (*line == CLU_Q_MOUNTPOINT)
 			continue;
 		line[2 + strcspn(line + 2, "\t")] = '\0';
 		end->output[len++] = answer(w, node, line);

@@ -189,8 +189,8 @@ def test_each_resource_type_has_a_row_in_the_table():
 
 
 def test_only_the_table_names_resource_types():
-    """Exempt: files that serve one type, the preflight's table, the rules of protocol 7, and the simulator's judges."""
-    exempt = re.compile(r"^(tests|agents|sim/machines|sim/promises)/|/compat/|lvs|drbd|/rg_(require|identity|disk)\.c")
+    """Exempt: files that serve one type, the rules of protocol 7, and the simulator's judges."""
+    exempt = re.compile(r"^(tests|agents|sim/machines|sim/promises)/|/compat/|lvs|drbd|/rg_(identity|disk)\.c")
     named = re.compile(r'(?:strcmp\((?:clu_node_name\([^()]*\)|[\w>.-]*(?:type|tag|element))'
                        r'|clu_node_(?:child|next)\([^,]*), "(%s)"' % "|".join(resource_types()))
     wrong = ["%s names %s" % (path, name) for path in files(".c", ".h") if not exempt.search(path)

@@ -7,7 +7,7 @@ OWN_NET=1
 
 # ask LINE...: the answers in one line. A blank stands for a tab.
 ask() {
-	printf '%s\n' "$@" | tr ' ' '\t' | PATH=$tmp/bin:$PATH ./hawser-preflight | tr -d '\n'
+	printf '%s\n' "$@" | tr ' ' '\t' | PATH=$tmp/bin:$PATH ./hawser-preflight | cut -f "${FIELD:-1}" | tr -d '\n'
 }
 
 program() {
@@ -57,10 +57,12 @@ expect 0 '^o$' ask "a address=10.0.0.1"
 ip addr add 10.0.0.9/24 dev here
 ip addr add 10.0.0.8/32 dev lo
 expect 0 '^a\+\+\+$' ask "A address=10.0.0."{9,8,7,1}
+FIELD=2 expect 0 'ip address del 10.0.0.9/24 dev here' ask "A address=10.0.0.9"
 mkdir -p "$tmp/run/systemd/units"
 ln -s 0123 "$tmp/run/systemd/units/invocation:app.service"
 # shellcheck disable=SC2016
-expect 0 '^a\+$' unshare -m sh -c 'mount -n --bind "$0/run" /run && printf "S\tapp\nS\tother\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
+expect 0 '^a\+$' unshare -m sh -c 'mount -n --bind "$0/run" /run && printf "S\tapp\nS\tother\n" | ./hawser-preflight | cut -f 1 |
+	tr -d "\n"' "$tmp"
 if mknod "$tmp/mounted" b "$(stat -c %Hd /proc)" "$(stat -c %Ld /proc)" 2>/dev/null && mknod "$tmp/idle" b 240 99; then
 	expect 0 '^a\+\?$' ask "D $tmp/"{mounted,idle,plain}
 	expect 0 '^aa00000001$' ask "D $tmp/mounted "{/proc/,/srv}
@@ -81,22 +83,61 @@ mkdir "$tmp/sites"
 echo 'http { include sites/*; include nginx.conf; }' >"$tmp/nginx.conf"
 echo 'server { listen 81; listen 80 udp; } # listen 80;' >"$tmp/sites/a"
 printf '<IfModule ssl>\nListen 443\n</IfModule>\n' >"$tmp/httpd.conf"
-expect 0 '^\+\+\?$' ask "p $tmp/"{nginx.conf,httpd.conf,gone}
+expect 0 '^\+\+\?$' ask "p nginx - - $tmp/"{nginx.conf,httpd.conf,gone}
 echo 'server { listen 10.0.0.9:80 default_server; }' >"$tmp/sites/b"
 echo 'Listen 443' >>"$tmp/httpd.conf"
-expect 0 '^p00000050p000001bb$' ask "p $tmp/nginx.conf" "p $tmp/gone $tmp/httpd.conf"
+expect 0 '^p00000050p000001bb$' ask "p nginx - - $tmp/nginx.conf" "p apache - - $tmp/gone $tmp/httpd.conf"
 
-# What starts at boot.
-wants=$tmp/etc/systemd/system/multi-user.target.wants
-mkdir -p "$wants"
-touch "$wants/app.service"
-ln -s /dev/null "$wants/masked.service"
-printf '[Mount]\nWhat=/dev/c\n' >"$wants/c.mount"
+rm "$tmp/sites/b"
+expect 0 '^p00000051$' ask "p nginx w - $tmp/nginx.conf"
+
+mkdir "$tmp/conf"
+printf "port = 5432\ninclude_dir = 'conf'\n" >"$tmp/pg"
+echo 'port=80 # was 443' >"$tmp/conf/a.conf"
+printf '[mysqld]\n!includedir %s\n[client]\nport = 443\n' "$tmp/conf/" >"$tmp/my"
+printf '[server]\nport = 80\n' >"$tmp/conf/a.cnf"
+printf 'options { listen-on port 80 { any; }; };\n// x; port 443;\n' >"$tmp/dns"
+echo 'smb ports = 80 139' >"$tmp/smb"
+printf 'listen 443\n bind :80 ssl\n' >"$tmp/ha"
+echo '<Server><Service><!-- <Connector port="443"/> --><Connector port="80"/></Service></Server>' >"$tmp/conf/server.xml"
+expect 0 '^(p00000050){7}$' ask "p "{postgres\ -\ -\ "$tmp/pg",mysql\ -\ -\ "$tmp/my",named\ -\ -\ "$tmp/dns"} \
+	"p samba - - $tmp/smb" "p haproxy - - $tmp/ha" "p tomcat - - $tmp" "p slapd - ldap://:80/ $tmp"
+# Options go first, and a file on a service's disk may set any port.
+expect 0 '^\+p000001bb$' ask "p postgres - -p5433 $tmp/pg" "p mysql - --port=443 $tmp/gone"
+echo 'port = 80' >>"$tmp/pg"
+expect 0 '^\+$' ask "m $tmp/conf" "p postgres - - $tmp/pg"
+# A start takes over its own server, but no other.
+program bin/ss $'#!/bin/sh\necho \'LISTEN 0 5 *:80 *:* users:(("postgres",pid='$$$',fd=3))\''
+expect 0 '^\+p00000050\?p00000050$' ask "p postgres "{a,s}" - $tmp/pg" "p postgres s -p80 $PWD/pg" "p mysql a - $tmp/my"
+
+# ask_with_sysfs LINE...: /etc and /sys are those below $tmp.
+ask_with_sysfs() {
+	# shellcheck disable=SC2016
+	printf '%s\n' "$@" | tr ' ' '\t' | unshare -m sh -c 'mount -n --bind "$0/etc" /etc && mount -n --bind "$0/sys" /sys &&
+		./hawser-preflight' "$tmp" | cut -f 1 | tr -d '\n'
+}
+
+mkdir -p "$tmp/sys/dev/block/240:99/"{dm,md}
+echo LVM-1 >"$tmp/sys/dev/block/240:99/dm/uuid"
+echo my--vg-my--lv >"$tmp/sys/dev/block/240:99/dm/name"
 printf '/dev/a /a ext4 defaults 0 0\n/dev/b /b ext4 noauto 0 0\n' >"$tmp/etc/fstab"
-# shellcheck disable=SC2016
-expect 0 '^b\+\+b\+bb\+$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc &&
-	printf "%s\t%b\n" B app B ap B masked F /dev/a F /dev/b F /dev/c B "app\t/dev/b" B "app\t/dev/d" |
-	./hawser-preflight | tr -d "\n"' "$tmp"
+expect 0 '^b\+$' ask_with_sysfs "F /dev/"{a,b}
+expect 0 '^aa\+\+a$' ask_with_sysfs "V lvm:"{my-vg,my-vg/my-lv,my,my-vg/my,"my-vg ambiguous"}
+if [ -b "$tmp/idle" ]; then
+	echo read-auto >"$tmp/sys/dev/block/240:99/md/array_state"
+	expect 0 '^\?a$' ask_with_sysfs "V mdraid:$tmp/idle" "D $tmp/mounted /proc ambiguous"
+	echo clean >"$tmp/sys/dev/block/240:99/md/array_state"
+	# Outside of the domain, what fstab lists is the node's own.
+	printf '%s /own ext4 defaults 0 0\n' "$tmp/"{idle,mounted} >"$tmp/etc/fstab"
+	expect 0 '^a\?\+\?$' ask_with_sysfs "V mdraid:$tmp/idle"{," ambiguous"} "V lvm:my-vg ambiguous" "D $tmp/mounted /proc ambiguous"
+fi
+mkdir -p "$tmp/etc/libvirt/qemu/autostart"
+touch "$tmp/etc/libvirt/qemu/autostart/mail.xml"
+expect 0 '^b\+$' ask_with_sysfs "G "{mail,web}
+
+# An agent gets its parameters as they are.
+program agent $'#!/bin/sh\n[ "$A" = "a b%" ]'
+expect 0 '^a\+$' ask "P $tmp/agent A="{a%20b%25,a}
 
 # It ends before its output outgrows what rgmanager keeps of it.
 mapfile -t many < <(yes 'f /' | head -n 3000)

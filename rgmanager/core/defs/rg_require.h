@@ -3,20 +3,21 @@
 #ifndef RG_REQUIRE_H
 #define RG_REQUIRE_H
 
-#include "rg_preflight_wire.h"
+#include "clu_preflight.h"
 #include "rg_tree.h"
 
 struct rg_requirement {
-	enum rg_question question;
+	enum clu_question question;
 	struct clu_buf line; /* for the program, with its newline */
 	char svc[RG_NAME_MAX]; /* "": the node itself needs it */
 	char resource[80]; /* TYPE:NAME */
 	char subject[160]; /* for people: "the file /etc/nginx/nginx.conf" */
-	char *res_id; /* of a disk or an address that must not be active; else NULL */
+	char *res_id; /* of a disk, a volume or an address that must not be active; else NULL */
 	bool uncertain; /* a start may succeed without it, so placement ignores the answer */
 	const char *package; /* that provides it; NULL: none is known */
-	enum rg_answer answer; /* 0: none yet */
+	enum clu_answer answer; /* 0: none yet */
 	uint32_t digest;
+	char detail[CLU_PREFLIGHT_DETAIL_MAX];
 	uint64_t txn; /* of the service, when the check began */
 };
 
@@ -34,10 +35,13 @@ void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const c
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
 /* And for every service. may_run: on this node. */
 void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run);
+void rg_require_probe(struct rg_requirements *r, const struct rg_policy *p, const struct rg_inst *i); /* i has a check */
 void rg_require_key(struct rg_requirements *r, const char *path);
 void rg_requirements_free(struct rg_requirements *r); /* leaves it empty */
 
 /* false: its answer is no fault, and nothing is appended. */
 bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, struct clu_buf *remedy);
+
+bool rg_is_ocf_element(const struct rg_inst *i);
 
 #endif

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* A node stops each service once before that may start anywhere. This stop spares what is not the cluster's. */
-#include <string.h>
-
 #include "rg_exec_priv.h"
+#include "rg_require.h"
 
 /* The preflight check reports its disks and addresses instead. A guest is the same guest on every node. */
 bool rg_is_outsider(const struct rg *rg, const struct rg_svc *s)
@@ -17,7 +16,10 @@ bool rg_is_outsider(const struct rg *rg, const struct rg_svc *s)
 	return rg->opt.preflight && rg_has(c, RG_F_ANSWERS);
 }
 
-/* The stop would end that server, and the mount would then hide what it has written since its data were copied. */
+/*
+ * The stop would end that server, and the mount would then hide what it has written since its data were copied.
+ * Over a disk that is mounted in another place, the stop would fail.
+ */
 bool rg_first_stop_waits(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
@@ -25,34 +27,29 @@ bool rg_first_stop_waits(const struct rg *rg, const struct rg_svc *s)
 	if (!me || !me->answers || !me->ready || rg->opt.assumes_answers || !s->policy || !s->policy->has_storage ||
 		!rg_ids_has(&s->init_wait, rg->self))
 		return false;
-	return !me->checked || rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
+	return !me->checked || rg_obstacle_at(s, rg->self, RG_DATA_IN_USE) ||
+	       rg_obstacle_weight(rg_obstacle_at(s, rg->self, RG_ACTIVE_THERE));
 }
 
-/* OCF demands that "not running" means cleanly stopped. Init scripts and the other agents make no such promise. */
+/* OCF demands that "not running" means cleanly stopped. Init scripts make no such promise, and LVM's stop also removes tags. */
 static bool has_trusted_probe(const struct rg_inst *i)
 {
-	return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && !i->role && !i->kill_leftovers &&
-	       i->state == RG_I_STOPPED && rg_inst_action(i, rg_check_action(i)) >= 0;
+	bool promises = rg_is_ocf_element(i) ? !i->kill_leftovers : i->type->traits & CLU_RES_PROBES && !i->meta->of_site;
+
+	return promises && i->meta->ocf && !i->role && i->state == RG_I_STOPPED && rg_inst_action(i, rg_check_action(i)) >= 0;
 }
 
 void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_op *op = &s->local->op;
 	struct rg_plan stops = op->plan;
-	bool only_volumes;
 
 	if (op->kind != RG_OP_STOP || !rg->opt.preflight || rg_may_hold_tree(s->local))
 		return;
-	/* udev activates arrays and volume groups on every attached node, and no check reports those. */
-	only_volumes = !stops.n && s->local->tree && rg_is_outsider(rg, s) && rg_belongs_on(&rg->cluster, s, rg->self);
-	if (only_volumes)
-		rg_plan_stop(&stops, s->local->tree);
 	op->plan = (struct rg_plan){ .error = stops.error };
 	for (unsigned k = 0; k < stops.n; k++) {
 		struct rg_inst *i = stops.steps[k].inst;
 
-		if (only_volumes && !(i->exclusive && i->type->kind == CLU_RES_VOLUME))
-			continue;
 		if (has_trusted_probe(i))
 			rg_plan_add(&op->plan, i, RG_STEP_CHECK, rg_check_action(i));
 		rg_plan_add(&op->plan, i, RG_STEP_STOP, NULL);

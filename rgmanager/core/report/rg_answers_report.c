@@ -57,7 +57,7 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 {
 	const struct rg_svc *s;
 
-	if (q->answer != RG_A_PORT_TAKEN && q->answer != RG_A_IN_USE && !(q->answer == RG_A_ACTIVE && q->res_id))
+	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
 	s = rg_svc_find(&rg->cluster, q->svc);
 	if (s && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
@@ -71,18 +71,18 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	struct clu_buf why = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 	bool is_fault;
 
-	if (q->answer == RG_A_ACTIVE) {
+	if (q->answer == CLU_A_ACTIVE) {
 		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
-			q->question == RG_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
+			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
 		/* A start here does not end what an operator had begun. Only a check that finds nothing does. */
 		return q->res_id && (rg_obstacle_at(s, rg->self, RG_ACTIVE_THERE) || !rg_is_own_work(rg, q));
 	}
-	if (q->uncertain || q->answer == RG_A_PRESENT || q->answer == RG_A_AT_BOOT || q->answer == RG_A_HANGS ||
+	if (q->uncertain || q->answer == CLU_A_PRESENT || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_HANGS ||
 		rg_is_own_work(rg, q))
 		return false;
 	is_fault = rg_requirement_fault(q, &why, &remedy);
-	*ret = (struct rg_obstacle){ .kind = q->answer == RG_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
+	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
 	clu_buf_free(&remedy);

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rg_presence.h"
 #include "rg_report_priv.h"
-#include "rg_require.h"
 
 #define INTERVAL_S 60u
 #define RECHECK_MS 10000u /* while something is missing */
@@ -29,6 +29,8 @@ struct rg_preflight {
 		uint64_t ms, version, round, stops;
 	} began; /* the last check */
 	bool urgent; /* somebody waits for it */
+	bool probes; /* it asks the agents too */
+	bool hindered; /* it has found an obstacle, which a stop may remove */
 	bool broken; /* the program gave no answer */
 	bool asking; /* this node's request has not come back */
 	Hawser__RgPreflight *own; /* the last result; NULL: none */
@@ -93,7 +95,7 @@ static bool note_news(struct rg *rg, const Hawser__RgPreflight *result, const Ha
 		if (has_finding(other, f))
 			continue;
 		any = true;
-		if (*f->why)
+		if (*f->why && !(*f->file && rg->cluster.maintenance))
 			clu_out_note(rg->out, are_new ? CLU_WARNING : CLU_NOTICE, "rg.preflight",
 				*f->svc ? f->svc : rg->self_name, "",
 				are_new ? "found" : "fixed", f->why, NULL);
@@ -111,7 +113,7 @@ static void schedule(struct rg *rg, uint32_t ms)
 
 static bool is_compared(const struct rg_requirement *q)
 {
-	return q->answer == RG_A_PRESENT && (q->question == RG_Q_SAME_FILE || q->question == RG_Q_KEY);
+	return q->answer == CLU_A_PRESENT && (q->question == CLU_Q_SAME_FILE || q->question == CLU_Q_KEY);
 }
 
 static bool stays_elsewhere(const struct rg *rg, const struct rg_requirement *q)
@@ -147,7 +149,7 @@ static bool is_outdated(const struct rg *rg)
 	for (unsigned i = 0; i < p->answered && p->began.stops != rg->stops; i++) {
 		const struct rg_requirement *q = &p->run.list[i];
 
-		if ((q->answer == RG_A_PORT_TAKEN || (q->answer == RG_A_ACTIVE && q->res_id)) && !rg_is_own_work(rg, q))
+		if ((q->answer == CLU_A_PORT_TAKEN || (q->answer == CLU_A_ACTIVE && q->res_id)) && !rg_is_own_work(rg, q))
 			return true;
 	}
 	return p->began.version != rg->cluster.version;
@@ -156,11 +158,42 @@ static bool is_outdated(const struct rg *rg)
 /* COMPAT: version 7 would show what starts at boot as active. */
 static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 {
-	if (q->answer == RG_A_AT_BOOT)
+	if (q->answer == CLU_A_AT_BOOT)
 		return rg_has(&rg->cluster, RG_F_ANSWERS);
-	if (q->answer == RG_A_ACTIVE && !is_stray(rg, q))
+	if (q->answer == CLU_A_ACTIVE && !is_stray(rg, q))
 		return false;
-	return q->answer == RG_A_IN_USE || !rg_is_own_work(rg, q);
+	return q->answer == CLU_A_IN_USE || !rg_is_own_work(rg, q);
+}
+
+static void fill(struct finding *f, struct rg_requirement *q, const char *subject)
+{
+	hawser__rg_finding__init(&f->m);
+	f->m.svc = q->svc;
+	f->m.why = (char *)clu_buf_text(&f->why);
+	f->m.remedy = (char *)clu_buf_text(&f->remedy);
+	f->m.file = (char *)subject;
+}
+
+/* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
+static bool describe_fault(const struct rg *rg, struct rg_requirement *q, struct finding *f)
+{
+	if (!is_shown(rg, q) || (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q)))
+		return false;
+	fill(f, q, is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE ? q->subject : "");
+	f->m.at_boot = q->answer == CLU_A_AT_BOOT;
+	f->m.digest = q->digest;
+	return true;
+}
+
+static bool describe_presence(const struct rg *rg, unsigned at, struct finding *f)
+{
+	const struct rg_requirements *all = &rg->preflight->run;
+	bool is_first = !at || strcmp(all->list[at - 1].svc, all->list[at].svc) != 0;
+	const char *found = is_first && rg_shows_presence(rg) ? rg_presence(rg, all, at, &f->why, &f->remedy) : NULL;
+
+	if (found)
+		fill(f, &all->list[at], found);
+	return found;
 }
 
 /* failure: why the program gave no answers; NULL: it did. */
@@ -168,37 +201,26 @@ static void finish(struct rg *rg, const char *failure)
 {
 	struct rg_preflight *p = rg->preflight;
 	Hawser__RgPreflight result = HAWSER__RG_PREFLIGHT__INIT;
-	struct finding *room = calloc(p->run.n + 1, sizeof(*room));
-	Hawser__RgFinding **list = calloc(p->run.n + 1, sizeof(*list));
+	struct finding *room = calloc(MAX_FINDINGS, sizeof(*room));
+	Hawser__RgFinding **list = calloc(MAX_FINDINGS, sizeof(*list));
 	bool changed;
 
 	p->broken = failure != NULL;
-	if (!failure && rg_say_checked(rg, &p->run, p->began.round) && p->due_ms > rg->now_ms + RECHECK_MS)
+	p->hindered = !failure && rg_say_checked(rg, &p->run, p->began.round);
+	if (p->hindered && p->due_ms > rg->now_ms + RECHECK_MS)
 		schedule(rg, RECHECK_MS);
 	if (room && list && failure) {
 		hawser__rg_finding__init(&room->m);
 		room->m.why = (char *)failure;
 		room->m.remedy = (char *)"reinstall the package hawser";
-		list[result.n_findings++] = &room->m;
+		result.n_findings++;
 	}
-	for (unsigned i = 0; room && list && i < p->answered && result.n_findings < MAX_FINDINGS; i++) {
-		struct rg_requirement *q = &p->run.list[i];
-		struct finding *f = &room[result.n_findings];
-
-		if (!is_shown(rg, q))
-			continue;
-		if (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q))
-			continue;
-		hawser__rg_finding__init(&f->m);
-		f->m.svc = q->svc;
-		f->m.why = (char *)clu_buf_text(&f->why);
-		f->m.remedy = (char *)clu_buf_text(&f->remedy);
-		/* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
-		f->m.at_boot = q->answer == RG_A_AT_BOOT;
-		f->m.file = is_compared(q) || f->m.at_boot || q->answer == RG_A_ACTIVE ? q->subject : (char *)"";
-		f->m.digest = q->digest;
-		list[result.n_findings++] = &f->m;
+	for (unsigned i = 0; room && list && i < p->answered && result.n_findings + 1 < MAX_FINDINGS; i++) {
+		result.n_findings += describe_presence(rg, i, &room[result.n_findings]);
+		result.n_findings += describe_fault(rg, &p->run.list[i], &room[result.n_findings]);
 	}
+	for (size_t i = 0; i < result.n_findings; i++)
+		list[i] = &room[i].m;
 	if (!room || !list)
 		rg->error = -ENOMEM;
 	result.findings = list;
@@ -223,7 +245,7 @@ static void finish(struct rg *rg, const char *failure)
 static void ask_the_rest(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
-	const char *argv[] = { rg->opt.preflight, p->urgent ? RG_PREFLIGHT_URGENT : NULL, NULL };
+	const char *argv[] = { rg->opt.preflight, p->urgent ? CLU_PREFLIGHT_URGENT : NULL, NULL };
 	const char *env[] = { rg->opt.event_path, NULL };
 	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = DEADLINE_MS, .name = "preflight" };
 	struct clu_buf input = CLU_BUF_INIT;
@@ -251,14 +273,16 @@ static void ask_the_rest(struct rg *rg)
 
 static void take_answers(struct rg_preflight *p, const char *output)
 {
-	while (*output && p->answered < p->run.n) {
+	while (*output) {
 		size_t len = strcspn(output, "\n");
 
 		/* A library may have printed a warning in between. */
-		if (len == 1 || (len == 9 && (*output == RG_A_PRESENT || *output == RG_A_PORT_TAKEN || *output == RG_A_ACTIVE))) {
+		if (*output == '\t' && p->answered) {
+			snprintf(p->run.list[p->answered - 1].detail, CLU_PREFLIGHT_DETAIL_MAX, "%.*s", (int)len - 1, output + 1);
+		} else if (p->answered < p->run.n && (len == 1 || (len == 9 && strspn(output + 1, "0123456789abcdef") == 8))) {
 			struct rg_requirement *q = &p->run.list[p->answered++];
 
-			q->answer = (enum rg_answer)output[0];
+			q->answer = (enum clu_answer)output[0];
 			q->digest = len == 9 ? (uint32_t)strtoul(output + 1, NULL, 16) : 0;
 		}
 		output += len + (output[len] == '\n');
@@ -277,7 +301,7 @@ bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e)
 	before = p->answered;
 	take_answers(p, e->tail ? e->tail : "");
 	if (e->timed_out && p->answered < p->run.n)
-		p->run.list[p->answered++].answer = RG_A_HANGS;
+		p->run.list[p->answered++].answer = CLU_A_HANGS;
 	if (!is_in_force(rg) || clu_wants_room(e->start_error)) {
 		p->broken = e->start_error != 0;
 		rg_requirements_free(&p->run);
@@ -308,7 +332,10 @@ static void begin(struct rg *rg)
 	const struct rg_cluster *c = &rg->cluster;
 	struct rg_preflight *p = rg->preflight;
 	const char *key = clu_conf_keyfile(c->rm->conf, rg->opt.default_key);
+	/* In maintenance mode an agent runs only for an operator who asks. */
+	bool probes = rg_shows_presence(rg) && (p->serves != p->request || (p->probes && rg_preflight_pending(rg)));
 
+	p->probes = probes;
 	p->answered = 0;
 	p->urgent = is_awaited(rg) || p->serves != p->request;
 	p->serves = p->request;
@@ -329,6 +356,8 @@ static void begin(struct rg *rg)
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
 		if (s->policy)
 			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self));
+		if (probes && rg_may_inherit(c, s, rg->self))
+			rg_presence_probe(rg, s, &p->run);
 		if (s->local->rebuild)
 			schedule(rg, SETTLE_MS);
 		for (unsigned k = first; k < p->run.n; k++)
@@ -444,6 +473,8 @@ void rg_preflight_act(struct rg *rg)
 		p->sent = false;
 		return;
 	}
+	if (p->hindered && p->began.stops != rg->stops)
+		rg_preflight_soon(rg);
 	if (!p->child && !rg->answers_under_way && (rg->now_ms >= p->due_ms || is_awaited(rg))) {
 		if (!is_awaited(rg) && rg->now_ms < p->latest_ms && is_busy(rg))
 			p->due_ms = rg->now_ms + SETTLE_MS;

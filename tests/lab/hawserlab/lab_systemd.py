@@ -59,6 +59,10 @@ def prepare(node: Any) -> None:
 def install_units(node: Any, stage: str) -> None:
     """Copies the units of the installation STAGE to where a package has them."""
     shutil.copytree(stage + UNITS, node.path(UNITS), dirs_exist_ok=True, symlinks=True)
+    for link in glob.glob(node.path(LOCAL_UNITS + "-generators/hawser-*")):
+        os.unlink(link)
+    for program in glob.glob(stage + UNITS + "-generators/*"):
+        add_generator(node, program)
     if os.path.realpath(stage).startswith(("/home/", "/root/")):
         for unit in glob.glob(stage + UNITS + "/*.service"):
             if "\nProtectHome=yes" in read_file(unit):

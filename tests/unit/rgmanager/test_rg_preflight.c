@@ -331,15 +331,15 @@ static void a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place(void 
 	w_free(w);
 }
 
-static void a_member_outside_of_the_domain_is_asked_only_for_unique_names(void **state)
+static void a_member_outside_of_the_domain_is_told_which_names_may_be_its_own(void **state)
 {
 	const char *conf = HEAD("1") DOMAINS
 		"<service name='db' domain='only2'><fs name='f' mountpoint='/f' device='/dev/vg/f'/>"
 		"<fs name='g' mountpoint='/g' device='UUID=1'/></service>" TAIL;
 	struct world *w = checked(conf, NULL);
 
-	assert_non_null(strstr(w->preflight[3].input, "D\tUUID=1"));
-	assert_null(strstr(w->preflight[3].input, "/dev/vg/f"));
+	assert_non_null(strstr(w->preflight[3].input, "D\tUUID=1\t/g\n"));
+	assert_non_null(strstr(w->preflight[3].input, "D\t/dev/vg/f\t/f\tambiguous\n"));
 	w_free(w);
 }
 
@@ -486,7 +486,7 @@ int main(void)
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
 		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
 		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),
-		cmocka_unit_test(a_member_outside_of_the_domain_is_asked_only_for_unique_names),
+		cmocka_unit_test(a_member_outside_of_the_domain_is_told_which_names_may_be_its_own),
 		cmocka_unit_test(a_working_service_is_not_stopped_for_a_node_that_would_fail),
 		cmocka_unit_test(a_failed_start_counts_until_one_succeeds_there),
 		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),

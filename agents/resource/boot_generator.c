@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * hawser-generator: systemd runs it at each boot and reload. It masks the links by which a boot would start the units and mounts
+ * of services (boot_units.h). They are then as good as disabled, so an agent or an operator can still start them.
+ * Nothing below /etc changes: without Hawser, or without the service, the next boot starts them again.
+ */
+#include "config.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "boot_units.h"
+#include "clu_path.h"
+
+static bool failed;
+
+/* In the early folder, which overrides /etc. */
+static void make_link(const char *parent, const char *kind, const char *unit, const char *to)
+{
+	char folder[2 * BOOT_NAME_MAX], path[PATH_MAX];
+
+	snprintf(folder, sizeof(folder), "%s.%s", parent, kind);
+	snprintf(path, sizeof(path), "%s/%s", folder, unit);
+	if ((mkdir(folder, 0755) == 0 || errno == EEXIST) && (symlink(to, path) == 0 || errno == EEXIST))
+		return;
+	fprintf(stderr, "hawser-generator: %s cannot be made (%m), so the unit may start at boot: disable it\n", path);
+	failed = true;
+}
+
+static bool is_enabled_init_script(const char *unit)
+{
+	char pattern[PATH_MAX];
+	glob_t found = { 0 };
+	bool enabled;
+
+	snprintf(pattern, sizeof(pattern), "/etc/rc[2-5].d/S[0-9][0-9]%.*s", (int)(strrchr(unit, '.') - unit), unit);
+	enabled = !glob(pattern, 0, NULL, &found);
+	globfree(&found);
+	return enabled;
+}
+
+/* The other generators run at the same time, so their links are foreseen. */
+static bool may_get_link(const char *target, const char *unit)
+{
+	if (strstr(strrchr(unit, '.'), "mount"))
+		return strstr(target, "-fs.");
+	return (!strcmp(target, "multi-user.target") || !strcmp(target, "graphical.target")) && is_enabled_init_script(unit);
+}
+
+static void hold(const struct boot_units *units, const char *unit)
+{
+	static const char *const kinds[] = { "wants", "requires" };
+	const char *suffix = strrchr(unit, '.');
+	char other[BOOT_NAME_MAX], path[PATH_MAX];
+
+	for (const char *const *target = boot_targets; *target; target++)
+		for (unsigned k = 0; k < sizeof(kinds) / sizeof(kinds[0]); k++)
+			if (boot_has_link(*target, kinds[k], unit, false) || may_get_link(*target, unit))
+				make_link(*target, kinds[k], unit, "/dev/null");
+	if (boot_umbrella(unit, other) && !boot_units_has(units, other))
+		make_link(other, "wants", unit, "/dev/null");
+	/* A trigger starts with its service instead. */
+	snprintf(other, sizeof(other), "%.*s.service", (int)(suffix - unit), unit);
+	snprintf(path, sizeof(path), "../%s", unit);
+	if (strstr(".socket .timer .path", suffix) && boot_units_has(units, other))
+		make_link(other, "wants", unit, path);
+}
+
+int main(int argc, char **argv)
+{
+	struct boot_units units;
+	int r;
+
+	if (argc != 4 || chdir(argv[2]) < 0) {
+		fputs("hawser-generator takes the three folders of systemd.generator(7): systemd runs it\n", stderr);
+		return 2;
+	}
+	if (!boot_has_link("multi-user.target", "wants", "hawser.target", false))
+		return 0;
+	r = boot_units_read(&units);
+	if (r < 0 && r != -ENOENT)
+		fprintf(stderr, "hawser-generator: %s cannot be read (%s), so units of services may start at boot: "
+				"run ccs_config_validate\n",
+			clu_path(CLU_PATH_CONF), strerror(-r));
+	for (size_t i = 0; i < units.n; i++)
+		hold(&units, units.names[i]);
+	free(units.names);
+	return failed || mkdir(BOOT_MARK, 0755) < 0 || (r < 0 && r != -ENOENT);
+}

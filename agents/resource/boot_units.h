@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The units that systemd must not start at boot, because they belong to a service that this node may run. */
+#ifndef BOOT_UNITS_H
+#define BOOT_UNITS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define BOOT_NAME_MAX 272
+#define BOOT_MARK "hawser-generator.ran" /* in the generators' early folder, if Hawser is enabled */
+
+struct boot_units {
+	char (*names)[BOOT_NAME_MAX];
+	size_t n;
+	int error;
+};
+
+extern const char *const boot_targets[]; /* that every boot reaches; ends with NULL. A site's own target may be a resource */
+
+int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees `names` */
+bool boot_units_has(const struct boot_units *units, const char *name);
+
+/* With its suffix, and not an alias. false: the text names no unit. */
+bool boot_unit_name(const char *written, char ret[BOOT_NAME_MAX]);
+bool boot_mount_unit(const char *folder, const char *suffix, char ret[BOOT_NAME_MAX]);
+/* NAME.service for NAME@INSTANCE.service: Debian's packages start their instances by it. false: it is no instance. */
+bool boot_umbrella(const char *unit, char ret[BOOT_NAME_MAX]);
+/* kind: "wants" or "requires". Links that generators make count only with `generated`. */
+bool boot_has_link(const char *parent, const char *kind, const char *unit, bool generated);
+
+#endif

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The TCP ports on which a server would listen for IPv4, by its configuration and its options. */
+#ifndef PREFLIGHT_LISTEN_H
+#define PREFLIGHT_LISTEN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define PREFLIGHT_MAX_PORTS 64
+
+struct preflight_listen {
+	const char *programs; /* the server's names in /proc, each in double quotes */
+	struct {
+		uint16_t number;
+		bool everywhere; /* the configuration is known to name no address for it */
+	} ports[PREFLIGHT_MAX_PORTS];
+	unsigned n;
+};
+
+/* file: NULL if it is missing, or on a disk of a service. */
+void preflight_listen_read(const char *server, const char *file, const char *options, struct preflight_listen *ret);
+
+#endif

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "clu_preflight.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *clu_preflight_noun(enum clu_question question)
+{
+	static const char *const nouns[] = {
+		[CLU_Q_PROGRAM] = "program",
+		[CLU_Q_FILE] = "file",
+		[CLU_Q_SAME_FILE] = "file",
+		[CLU_Q_ROUTER_FILE] = "file",
+		[CLU_Q_KEY] = "cluster key",
+		[CLU_Q_DEVICE] = "device",
+		[CLU_Q_VACANT] = "mount point",
+		[CLU_Q_FSTYPE] = "file system type",
+		[CLU_Q_VOLUME_GROUP] = "volume group",
+		[CLU_Q_DRBD] = "DRBD resource",
+		[CLU_Q_ADDRESS] = "network of",
+		[CLU_Q_USER] = "user",
+		[CLU_Q_UNIT] = "unit",
+		[CLU_Q_IDLE_UNIT] = "unit",
+		[CLU_Q_BOOT_UNIT] = "unit",
+		[CLU_Q_BOOT_MOUNT] = "file system on",
+		[CLU_Q_PORTS] = "configuration",
+		[CLU_Q_IDLE_DEVICE] = "file system on",
+		[CLU_Q_IDLE_ADDRESS] = "address",
+		[CLU_Q_IDLE_VOLUME] = "volume",
+		[CLU_Q_IDLE_BY_AGENT] = "resource",
+		[CLU_Q_BOOT_GUEST] = "guest",
+	};
+
+	return nouns[question];
+}
+
+static const char *remedy_of_missing(enum clu_question question)
+{
+	static const char *const remedies[] = {
+		[CLU_Q_PROGRAM] = "install it, or copy it from another node",
+		[CLU_Q_FILE] = "copy it from another node",
+		[CLU_Q_SAME_FILE] = "copy it from another node",
+		[CLU_Q_KEY] = "copy it from another node with scp -p",
+		[CLU_Q_DEVICE] = "attach the disk, and check its paths",
+		[CLU_Q_VACANT] = "make the folder",
+		[CLU_Q_FSTYPE] = "install its driver, or its mount program",
+		[CLU_Q_VOLUME_GROUP] = "attach its disks, and check their paths",
+		[CLU_Q_DRBD] = "copy its file in /etc/drbd.d from another node",
+		[CLU_Q_ADDRESS] = "give an interface an address in that network",
+		[CLU_Q_USER] = "create the user, with the uid that it has on the other nodes",
+		[CLU_Q_UNIT] = "install its package, or copy the unit from another node",
+	};
+
+	return remedies[question];
+}
+
+/* The detail is the unit that a boot target wants. A line of /etc/fstab has none. */
+static void explain_boot(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
+{
+	clu_buf_printf(why, "%s is %s at each boot", r->subject, r->question == CLU_Q_BOOT_MOUNT ? "mounted" : "started");
+	if (r->question == CLU_Q_BOOT_GUEST) {
+		clu_buf_printf(remedy, "virsh autostart --disable %s", r->detail);
+		return;
+	}
+	if (*r->detail)
+		clu_buf_printf(why, ", since %s is enabled", r->detail);
+	if (r->question == CLU_Q_BOOT_MOUNT && !strstr(r->detail, ".mount"))
+		clu_buf_str(remedy, "remove it from /etc/fstab, or remove its mount unit; then systemctl daemon-reload");
+	else
+		clu_buf_printf(remedy, "systemctl disable %s", r->detail);
+}
+
+/* The detail is the command that ends what is active, or the process that is in the way. */
+static void advise(const struct clu_preflight_result *r, const char *usual, struct clu_buf *remedy)
+{
+	if (r->answer == CLU_A_ACTIVE && *r->detail)
+		clu_buf_str(remedy, r->detail);
+	else if (!usual && r->package)
+		clu_buf_printf(remedy, "install the package %s", r->package);
+	else
+		clu_buf_str(remedy, usual ? usual : remedy_of_missing(r->question));
+	if (r->answer == CLU_A_IN_USE && *r->detail)
+		clu_buf_printf(remedy, "; systemctl status %s names it", r->detail);
+}
+
+bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
+{
+	static const struct {
+		enum clu_answer answer;
+		const char *text, *remedy;
+	} faults[] = {
+		{ CLU_A_MISSING, "is missing", NULL },
+		{ CLU_A_NOT_EXECUTABLE, "is not executable", "make it executable with chmod +x" },
+		{ CLU_A_NO_INTERPRETER, "lacks its interpreter", "install the program that its first line names" },
+		{ CLU_A_MASKED, "is masked", "unmask the unit" },
+		{ CLU_A_ROUTER_REFUSES, "is refused by lvsd", "correct it; lvsd --test-start -c FILE names the line" },
+		{ CLU_A_LINK_DOWN, "has its interface down", "bring the interface up" },
+		{ CLU_A_NO_CARRIER, "has no link", "check the cable and the switch" },
+		{ CLU_A_IN_USE, "holds the data of a running process", "stop that process, and keep it from starting by itself" },
+		{ CLU_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
+		{ CLU_A_ACTIVE, "is active outside of the cluster's control",
+			"stop, unmount or remove it by hand, and keep it from starting by itself" },
+		{ CLU_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
+	};
+
+	if (r->answer == CLU_A_PORT_TAKEN) {
+		clu_buf_printf(why, "%s: another program listens on port %u%s%s", r->resource, r->digest, *r->detail ? ": " : "",
+			r->detail);
+		clu_buf_printf(remedy, "stop and disable that program, or give each its own address; ss -ltnp sport = %u names it",
+			r->digest);
+		return true;
+	}
+	if (r->answer == CLU_A_AT_BOOT) {
+		explain_boot(r, why, remedy);
+		return true;
+	}
+	for (unsigned i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+		if (faults[i].answer != r->answer)
+			continue;
+		clu_buf_printf(why, "%s%s%s %s", r->resource, *r->resource ? ": " : "", r->subject, faults[i].text);
+		advise(r, faults[i].remedy, remedy);
+		return true;
+	}
+	return false;
+}
+
+void clu_preflight_quote(const char *const *words, struct clu_buf *ret)
+{
+	for (; *words; words++) {
+		for (const unsigned char *c = (const unsigned char *)*words; *c; c++)
+			if (*c <= ' ' || *c == '%')
+				clu_buf_printf(ret, "%%%02x", *c);
+			else
+				clu_buf_append(ret, c, 1);
+		if (words[1])
+			clu_buf_str(ret, " ");
+	}
+}
+
+char **clu_preflight_unquote(char *argument)
+{
+	char **words = calloc(strlen(argument) + 2, sizeof(*words));
+
+	for (size_t n = 0; words && argument; n++) {
+		char *to = words[n] = strsep(&argument, " ");
+
+		for (const char *c = to; *c; c++) {
+			if (*c == '%' && isxdigit((unsigned char)c[1]) && isxdigit((unsigned char)c[2])) {
+				*to++ = (char)strtoul((const char[]){ c[1], c[2], '\0' }, NULL, 16);
+				c += 2;
+			} else {
+				*to++ = *c;
+			}
+		}
+		*to = '\0';
+	}
+	return words;
+}

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Between rgmanager and hawser-preflight. Each line of the program's standard input is the letter of a question, and its
+ * arguments behind tabs. Each line of its output is the letter of an answer, in the same order. A line that begins
+ * with a tab is a detail of the answer before it, for people.
+ */
+#ifndef CLU_PREFLIGHT_H
+#define CLU_PREFLIGHT_H
+
+#include <stdbool.h>
+
+#include "clu_buf.h"
+
+enum clu_question {
+	CLU_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
+	CLU_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
+	CLU_Q_FILE = 'f', /* paths or patterns; one is enough */
+	CLU_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow CLU_A_PRESENT */
+	CLU_Q_KEY = 'k', /* the same, if corosync uses that file */
+	CLU_Q_DEVICE = 'd', /* as <fs> names it */
+	CLU_Q_VACANT = 'v', /* a mount point: a mount there would hide the data of no server */
+	CLU_Q_FSTYPE = 't',
+	CLU_Q_VOLUME_GROUP = 'g',
+	CLU_Q_DRBD = 'r', /* the name of a resource */
+	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
+	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
+	CLU_Q_USER = 'u',
+	CLU_Q_UNIT = 's',
+	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
+	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
+	CLU_Q_BOOT_UNIT = 'B',
+	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */
+	CLU_Q_BOOT_MOUNT = 'F', /* a device */
+	/* These get CLU_A_ACTIVE if the resource is active on this node. */
+	CLU_Q_IDLE_UNIT = 'S',
+	CLU_Q_IDLE_DEVICE = 'D', /* and its mount point; "00000001" follows if it is mounted only in other places */
+	CLU_Q_IDLE_ADDRESS = 'A', /* as CLU_Q_ADDRESS */
+	CLU_Q_IDLE_VOLUME = 'V', /* its identity */
+	CLU_Q_IDLE_BY_AGENT = 'P', /* the command line and the environment of a check, each by clu_preflight_quote() */
+};
+
+#define CLU_PREFLIGHT_NONE "-" /* an empty argument */
+#define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
+/* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */
+#define CLU_PREFLIGHT_AMBIGUOUS "ambiguous"
+
+enum clu_port_flag {
+	CLU_PORT_AS_WRITTEN = 'w', /* no agent binds the server to the addresses of its service */
+	CLU_PORT_ADOPTS_ANY = 'a', /* the same program is no obstacle: a start takes it over, or shares the port */
+	CLU_PORT_ADOPTS_SAME = 's', /* the same, if it runs by the same files */
+	CLU_PORT_OF_UNIT = 'u', /* the options name a unit; a site's changes to it may name other files */
+};
+
+enum clu_answer {
+	CLU_A_PRESENT = '+',
+	CLU_A_UNKNOWN = '?', /* only a start would tell */
+	CLU_A_MISSING = 'm',
+	CLU_A_NOT_EXECUTABLE = 'x',
+	CLU_A_NO_INTERPRETER = 'i',
+	CLU_A_MASKED = 'k',
+	CLU_A_ROUTER_REFUSES = 'L',
+	CLU_A_LINK_DOWN = 'd',
+	CLU_A_NO_CARRIER = 'c',
+	CLU_A_IN_USE = 'u',
+	CLU_A_OWN_ADDRESS = 'o',
+	CLU_A_ACTIVE = 'a',
+	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
+	CLU_A_AT_BOOT = 'b',
+	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
+};
+
+#define CLU_PREFLIGHT_URGENT "--urgent" /* its only option: somebody waits, so it keeps its priority */
+
+/* The program ends after so many bytes, since rgmanager gets only the end of a long output. It is asked again for the rest. */
+#define CLU_PREFLIGHT_OUTPUT_MAX 3500
+
+#define CLU_PREFLIGHT_DETAIL_MAX 100
+
+/* In maintenance mode, the subject of a finding that tells how much of a service is active on a node. */
+#define CLU_FOUND_ALL "all of it"
+#define CLU_FOUND_PART "a part of it"
+#define CLU_FOUND_NOTHING "nothing of it"
+
+struct clu_preflight_result {
+	enum clu_question question;
+	enum clu_answer answer;
+	uint32_t digest;
+	const char *resource, *subject, *detail; /* each may be "" */
+	const char *package; /* that provides the subject; NULL: none is known */
+};
+
+const char *clu_preflight_noun(enum clu_question question); /* "file", "unit" */
+/* false: the answer is no fault, and nothing is appended. */
+bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy);
+
+/* Appends the words as one argument: blanks part them, and %XX stands for a byte. */
+void clu_preflight_quote(const char *const *words, struct clu_buf *ret);
+/* The reverse, in place. The list ends with NULL, and the caller frees it. NULL: out of memory. */
+char **clu_preflight_unquote(char *argument);
+
+#endif

@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A wrong alarm costs more than a missed one. So what cannot be told from cluster.conf with certainty is not asked. */
+#include "clu_resource_needs.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define INIT_SCRIPTS "/etc/init.d/"
+#define DEBIAN_POSTGRES "/etc/postgresql/"
+#define NAME_MAX_BYTES 320
+#define POSTGRES "postgresql postgres-8"
+#define TOMCAT "tomcat tomcat-5 tomcat-6"
+#define ORACLE "oracledb orainstance oralistener"
+
+/* The type of an <ocf> is written with its element's name before it. */
+static const struct rule {
+	const char *types;
+	enum clu_question question;
+	const char *attr; /* NULL: none */
+	const char *otherwise; /* alternatives, between tabs, where the attribute is not set; NULL: nothing is required then */
+	const char *package;
+	bool falls_back; /* the agent also tries `otherwise` if what the attribute names is missing */
+} rules[] = {
+	{ "script", CLU_Q_PROGRAM, .attr = "file" },
+	{ "systemd", CLU_Q_UNIT, .attr = "unit" },
+	{ "fs clusterfs gnbd_export ocf:Filesystem", CLU_Q_DEVICE, .attr = "device" },
+	{ "fs clusterfs ocf:Filesystem", CLU_Q_FSTYPE, .attr = "fstype" },
+	{ "netfs", CLU_Q_FSTYPE, .attr = "fstype", .otherwise = "nfs" },
+	{ "bind-mount", CLU_Q_FILE, .attr = "source" },
+	{ "lvm ocf:LVM ocf:LVM-activate", CLU_Q_PROGRAM, .otherwise = "lvm", .package = "lvm2" },
+	{ "lvm", CLU_Q_VOLUME_GROUP, .attr = "vg_name" },
+	{ "ocf:LVM", CLU_Q_VOLUME_GROUP, .attr = "volgrpname" },
+	{ "ocf:LVM-activate", CLU_Q_VOLUME_GROUP, .attr = "vgname" },
+	{ "drbd", CLU_Q_PROGRAM, .otherwise = "drbdadm", .package = "drbd-utils" },
+	{ "drbd", CLU_Q_DRBD, .attr = "resource" },
+	{ "mdraid ocf:mdraid ocf:Raid1", CLU_Q_PROGRAM, .otherwise = "mdadm", .package = "mdadm" },
+	{ "mdraid", CLU_Q_FILE, .attr = "mdadm_conf" },
+	{ "iscsi", CLU_Q_PROGRAM, .otherwise = "iscsiadm", .package = "open-iscsi" },
+	{ "nfsexport nfsclient nfsserver", CLU_Q_PROGRAM, .otherwise = "exportfs", .package = "nfs-kernel-server" },
+	{ "vm", CLU_Q_PROGRAM, .otherwise = "virsh", .package = "libvirt-clients" },
+	{ "lvs", CLU_Q_PROGRAM, .otherwise = "lvsd" },
+	{ "apache", CLU_Q_PROGRAM, "httpd", "/usr/sbin/apache2\t/usr/sbin/httpd\t/usr/sbin/httpd2\t/opt/IBMHTTPServer/bin/httpd",
+		"apache2", true },
+	{ "nginx", CLU_Q_PROGRAM, .attr = "httpd", .package = "nginx" },
+	{ "apache nginx samba mysql mariadb named openldap " POSTGRES, CLU_Q_FILE, .attr = "config_file" },
+	{ "mysql mariadb", CLU_Q_PROGRAM, .otherwise = "mariadbd\tmysqld", .package = "mariadb-server" },
+	{ POSTGRES, CLU_Q_PROGRAM, .otherwise = "/usr/lib/postgresql/*/bin/postgres\t/usr/pgsql-*/bin/postgres\t/usr/bin/postgres",
+		.package = "postgresql" },
+	{ POSTGRES, CLU_Q_USER, .attr = "postmaster_user", .otherwise = "postgres" },
+	{ "named", CLU_Q_PROGRAM, .otherwise = "named", .package = "bind9" },
+	{ "openldap", CLU_Q_PROGRAM, .otherwise = "slapd", .package = "slapd" },
+	{ "samba smb", CLU_Q_PROGRAM, .otherwise = "smbd", .package = "samba" },
+	{ TOMCAT, CLU_Q_FILE, "config_file", "/usr/share/tomcat*/bin/catalina.sh\t/etc/tomcat*/tomcat*.conf\t/etc/default/tomcat*",
+		"tomcat10", true },
+	{ TOMCAT, CLU_Q_FILE, .attr = "catalina_base" },
+	{ TOMCAT, CLU_Q_USER, .attr = "tomcat_user" },
+	{ ORACLE, CLU_Q_USER, .attr = "user" },
+	{ ORACLE, CLU_Q_FILE, .attr = "home" },
+	{ "systemd", CLU_Q_IDLE_UNIT, .attr = "unit" },
+};
+
+/* Servers whose ports can be read, in all spellings: as an element, an <ocf>, a unit or an init script. */
+static const struct server {
+	const char *name; /* for CLU_Q_PORTS */
+	const char *types;
+	const char *units; /* of its packages, with blanks between */
+	const char *files; /* the packages' configuration; alternatives between tabs */
+	const char *file_attrs, *option_attrs; /* of any of the types */
+	bool adopted; /* Hawser's agent takes over a server that runs on the resource's data */
+	bool shares; /* it can run beside the package's own */
+} servers[] = {
+	{ "nginx", "nginx ocf:nginx", "nginx", "/etc/nginx/nginx.conf", .file_attrs = "config_file configfile" },
+	{ "apache", "apache ocf:apache", "apache2 httpd", "/etc/httpd/conf/httpd.conf\t/etc/apache2/apache2.conf",
+		.file_attrs = "config_file configfile server_root" },
+	{ "haproxy", "", "haproxy", "/etc/haproxy/haproxy.cfg", .shares = true },
+	{ "postgres", POSTGRES " ocf:pgsql", "postgresql",
+		"/var/lib/pgsql/data/postgresql.conf\t" DEBIAN_POSTGRES "*/main/postgresql.conf", "config_file config pgdata",
+		"postmaster_options", .adopted = true },
+	{ "mysql", "mysql mariadb ocf:mysql ocf:mariadb", "mariadb mysql mysqld", "/etc/my.cnf\t/etc/mysql/my.cnf",
+		"config_file config", "mysqld_options additional_parameters", .adopted = true },
+	{ "slapd", "openldap ocf:slapd", "slapd",
+		"/etc/ldap/slapd.d\t/etc/ldap/slapd.conf\t/etc/openldap/slapd.d\t/etc/openldap/slapd.conf", "config_file config",
+		"url_list services", .adopted = true },
+	{ "named", "named ocf:named", "named bind9", "/etc/named.conf\t/etc/bind/named.conf", "config_file named_config",
+		"named_options", .shares = true },
+	{ "samba", "samba", "smbd smb", "/etc/samba/smb.conf", "config_file", "smbd_options", .shares = true },
+	{ "tomcat", TOMCAT " ocf:tomcat", "tomcat10 tomcat9 tomcat", "/var/lib/tomcat10\t/var/lib/tomcat9\t/usr/share/tomcat",
+		.file_attrs = "catalina_base catalina_home config_file" },
+};
+
+static bool is_among(const char *word, const char *list)
+{
+	size_t len = strlen(word);
+
+	for (const char *p = list; len && (p = strstr(p, word)); p++)
+		if ((p == list || strchr(" \t", p[-1])) && strchr(" \t", p[len]))
+			return true;
+	return false;
+}
+
+/* Takes the first word off the list, which may be NULL. false: it is empty. */
+static bool next_word(const char **list, char ret[NAME_MAX_BYTES])
+{
+	int len = *list ? (int)strcspn(*list, " ") : 0;
+
+	if (!len)
+		return false;
+	snprintf(ret, NAME_MAX_BYTES, "%.*s", len, *list);
+	*list += len + ((*list)[len] == ' ');
+	return true;
+}
+
+static bool has_type(const struct clu_needs *of, const char *types)
+{
+	char name[NAME_MAX_BYTES];
+
+	if (!of->is_ocf)
+		return is_among(of->type->name, types);
+	snprintf(name, sizeof(name), CLU_RES_OCF ":%s", of->type->name);
+	return is_among(name, types);
+}
+
+/* Of the first attribute that is set. NULL also for a value that does not fit into a question. */
+static const char *value_of(const struct clu_needs *of, const char *attrs)
+{
+	char name[NAME_MAX_BYTES];
+
+	while (next_word(&attrs, name)) {
+		const char *value = of->attr(of->ctx, name);
+
+		if (value && *value)
+			return strpbrk(value, "\t\n") ? NULL : value;
+	}
+	return NULL;
+}
+
+__attribute__((format(printf, 3, 4))) static void ask(struct clu_needs *of, struct clu_need need, const char *format, ...)
+{
+	struct clu_buf arguments = CLU_BUF_INIT;
+	va_list ap;
+
+	va_start(ap, format);
+	clu_buf_vprintf(&arguments, format, ap);
+	va_end(ap);
+	need.arguments = clu_buf_text(&arguments);
+	if (arguments.error)
+		of->error = arguments.error;
+	else
+		of->take(of->ctx, &need);
+	clu_buf_free(&arguments);
+}
+
+static void apply_rule(struct clu_needs *of, const struct rule *rule)
+{
+	const char *value = value_of(of, rule->attr);
+	bool is_path = rule->question == CLU_Q_FILE || rule->question == CLU_Q_PROGRAM;
+	struct clu_need need = { rule->question, .package = rule->package };
+
+	if (value ? is_path && *value != '/' : !rule->otherwise)
+		return;
+	if ((rule->package && !value) || rule->question == CLU_Q_USER)
+		need.origin = CLU_NEED_OF_NODE;
+	if (value && rule->falls_back)
+		ask(of, need, "%s\t%s", value, rule->otherwise);
+	else
+		ask(of, need, "%s", value ? value : rule->otherwise);
+}
+
+static void need_network(struct clu_needs *of)
+{
+	const char *address = value_of(of, "address"), *device = value_of(of, "prefer_interface");
+	const char *attrs = "family prefer_interface monitor_link";
+	char subject[NAME_MAX_BYTES], name[NAME_MAX_BYTES];
+	struct clu_buf more = CLU_BUF_INIT;
+
+	if (!address)
+		return;
+	while (next_word(&attrs, name))
+		if (value_of(of, name))
+			clu_buf_printf(&more, "\t%s=%s", name, value_of(of, name));
+	snprintf(subject, sizeof(subject), "the network of %.60s%s%.20s", address, device ? " on " : "", device ? device : "");
+	ask(of, (struct clu_need){ CLU_Q_ADDRESS, .subject = subject }, "address=%s%s", address, clu_buf_text(&more));
+	clu_buf_free(&more);
+}
+
+/* The agent takes the file that it is given, else the definition that libvirt has. A migration brings the definition along. */
+static void need_guest(struct clu_needs *of)
+{
+	const char *name = value_of(of, "name"), *file = value_of(of, "xmlfile"), *folders = value_of(of, "path");
+	const char *hypervisor = value_of(of, "hypervisor"), *uri = value_of(of, "hypervisor_uri");
+	struct clu_buf paths = CLU_BUF_INIT;
+
+	if (!name || (hypervisor && !strcmp(hypervisor, "xen")) || (uri && !is_among(uri, "auto qemu:///system")))
+		return;
+	if (file)
+		clu_buf_printf(&paths, "%s\t", file);
+	for (const char *p = file ? NULL : folders; p && *p;) {
+		int len = (int)strcspn(p, ":");
+
+		clu_buf_printf(&paths, "%.*s/%s.xml\t%.*s/%s\t", len, p, name, len, p, name);
+		p += len + (p[len] == ':');
+	}
+	ask(of, (struct clu_need){ CLU_Q_FILE, .origin = CLU_NEED_OPTIONAL },
+		"%s/etc/libvirt/qemu/%s.xml\t/etc/libvirt/libxl/%s.xml", clu_buf_text(&paths), name, name);
+	ask(of, (struct clu_need){ .question = CLU_Q_BOOT_GUEST }, "%s", name);
+	clu_buf_free(&paths);
+}
+
+static void need_router_file(struct clu_needs *of)
+{
+	const char *file = value_of(of, "file"), *config = of->attr(of->ctx, "config"), *director = value_of(of, "director");
+
+	if (config && *config)
+		return;
+	file = file ? file : "/etc/sysconfig/ha/lvs.cf";
+	ask(of, (struct clu_need){ .question = CLU_Q_SAME_FILE }, "%s", file);
+	ask(of, (struct clu_need){ .question = CLU_Q_ROUTER_FILE }, "%s\t%s", file, director ? director : "auto");
+}
+
+/* By the names that the agents of resource-agents share. Readers may not see the values, so the text names the attribute. */
+static void need_ocf_files(struct clu_needs *of)
+{
+	const char *attrs = "binary binfile config configfile conffile config_file";
+	char subject[NAME_MAX_BYTES], name[NAME_MAX_BYTES];
+
+	while (next_word(&attrs, name)) {
+		const char *path = value_of(of, name);
+
+		snprintf(subject, sizeof(subject), "the file that %.20s= names", name);
+		if (path && *path == '/' && !strchr(path, ' '))
+			ask(of, (struct clu_need){ CLU_Q_FILE, .subject = subject }, "%s", path);
+	}
+}
+
+/* ---- servers ---- */
+
+static const struct clu_need free_ports = { CLU_Q_PORTS, .origin = CLU_NEED_OF_NODE };
+static const struct clu_need not_at_boot = { .question = CLU_Q_BOOT_UNIT };
+
+/* The package's unit is the same server if it runs by the same files. Debian has a unit for each PostgreSQL cluster. */
+static void need_package_at_rest(struct clu_needs *of, const struct server *s, const char *file)
+{
+	char version[16], name[NAME_MAX_BYTES];
+	bool is_postgres = !strcmp(s->name, "postgres");
+
+	if (is_postgres && file && sscanf(file, DEBIAN_POSTGRES "%15[0-9.]/%200[^/]", version, name) == 2)
+		ask(of, not_at_boot, "postgresql@%s-%s.service", version, name);
+	else if (is_postgres && !file)
+		ask(of, not_at_boot, CLU_PREFLIGHT_USUAL_POSTGRES);
+	else if (!s->shares && (!file || is_among(file, s->files)))
+		for (const char *units = s->units; next_word(&units, name);)
+			ask(of, not_at_boot, "%s", name);
+}
+
+static void need_server(struct clu_needs *of, const struct server *s)
+{
+	const char *file = value_of(of, s->file_attrs), *options = value_of(of, s->option_attrs);
+	char flags[4] = CLU_PREFLIGHT_NONE, port[32];
+
+	need_package_at_rest(of, s, file);
+	if ((file && *file != '/') || (of->has_ipv6 && !of->has_ipv4))
+		return;
+	if (of->is_ocf || !of->has_ipv4)
+		flags[0] = CLU_PORT_AS_WRITTEN;
+	if (s->shares || s->adopted || of->is_ocf)
+		flags[1] = s->shares || !file || is_among(file, s->files) ? CLU_PORT_ADOPTS_ANY : CLU_PORT_ADOPTS_SAME;
+	if (has_type(of, "ocf:pgsql")) {
+		snprintf(port, sizeof(port), "-p %.10s", value_of(of, "pgport") ? value_of(of, "pgport") : "5432");
+		options = port;
+	}
+	ask(of, free_ports, "%s\t%s\t%s\t%s", s->name, flags, options ? options : CLU_PREFLIGHT_NONE, file ? file : s->files);
+}
+
+static void need_unit(struct clu_needs *of, const char *unit)
+{
+	const char flags[] = { CLU_PORT_AS_WRITTEN, CLU_PORT_ADOPTS_ANY, CLU_PORT_OF_UNIT, '\0' };
+	const char *suffix = strstr(unit, ".service");
+	char stem[NAME_MAX_BYTES], version[16], name[NAME_MAX_BYTES];
+
+	ask(of, not_at_boot, "%s", unit);
+	snprintf(stem, sizeof(stem), "%.*s", (int)(suffix ? (size_t)(suffix - unit) : strlen(unit)), unit);
+	if (sscanf(stem, "postgresql@%15[0-9.]-%200s", version, name) == 2)
+		ask(of, free_ports, "postgres\t%c\t" CLU_PREFLIGHT_NONE "\t" DEBIAN_POSTGRES "%s/%s/postgresql.conf",
+			CLU_PORT_ADOPTS_SAME, version, name);
+	for (const struct server *s = servers; s < servers + sizeof(servers) / sizeof(servers[0]); s++)
+		if (is_among(stem, s->units))
+			ask(of, free_ports, "%s\t%s\t%s\t%s", s->name, flags, stem, s->files);
+}
+
+void clu_res_needs(struct clu_needs *of)
+{
+	const char *folder = value_of(of, of->type->attrs[CLU_RES_MOUNTPOINT]);
+	const char *subject = value_of(of, of->type->attrs[CLU_RES_SUBJECT]);
+	enum clu_res_kind kind = of->type->kind;
+
+	for (const struct rule *rule = rules; rule < rules + sizeof(rules) / sizeof(rules[0]); rule++)
+		if (has_type(of, rule->types))
+			apply_rule(of, rule);
+	for (const struct server *s = servers; s < servers + sizeof(servers) / sizeof(servers[0]); s++)
+		if (has_type(of, s->types))
+			need_server(of, s);
+	if (folder)
+		ask(of, (struct clu_need){ CLU_Q_VACANT, .origin = CLU_NEED_OF_NODE }, "%s", folder);
+	if (of->is_ocf)
+		need_ocf_files(of);
+	else if (kind == CLU_RES_ADDRESS)
+		need_network(of);
+	else if (kind == CLU_RES_GUEST)
+		need_guest(of);
+	else if (kind == CLU_RES_ROUTER)
+		need_router_file(of);
+	else if (kind == CLU_RES_UNIT && subject)
+		need_unit(of, subject);
+	else if (kind == CLU_RES_SCRIPT && subject && !strncmp(subject, INIT_SCRIPTS, strlen(INIT_SCRIPTS)))
+		need_unit(of, subject + strlen(INIT_SCRIPTS));
+}

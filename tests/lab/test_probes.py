@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What the nodes find, with Debian's packages as apt leaves them: boots, ports, work by hand and maintenance mode."""
+import os
+import re
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_disk, lab_postgres, lab_systemd, wait_for
+from hawserlab.lab_agents import is_mounted, sh
+
+pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+DISK = '<fs name="data" device="/var/disk" mountpoint="/var/my-data" fstype="ext4"/>'
+IP = '<ip address="%s" sleeptime="0"/>' % lab_conf.VIP
+NGINX = '<systemd name="web" unit="nginx"/>'
+UNITS = "/etc/systemd/system/"
+SLEEPER = "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"
+LISTENER = "import socket, time; s = [socket.create_server(('', p)) for p in (80, 389, 445, 53, 3306, 5432)]; time.sleep(900)"
+
+
+@pytest.fixture(name="cluster")
+def booted_pair(tmp_path):
+    conf = lab_conf.cluster_conf(2, rm="", cman='<cman two_node="1" expected_votes="1"/>', token=5000, post_join_delay=90)
+    with lab_disk.disk(str(tmp_path)) as device:
+        cluster = lab_cluster.make(2, conf, boot_delay=1, systemd=True)
+        with cluster.lab:
+            for node in cluster.lab.nodes:
+                node.write("/etc/fstab", "")
+                for name in ("systemd-fstab", "postgresql"):
+                    lab_systemd.add_generator(node, "/lib/systemd/system-generators/%s-generator" % name)
+            cluster.start(timeout=150)
+            for node in cluster.lab.nodes:
+                sh(node, "cp -a %s /var/disk; mkdir /var/my-data" % device)
+            yield cluster
+
+
+def put(node, resources, more=""):
+    node.write("/var/s.xml", '<service name="s" domain="routers" %s>%s</service>' % (more, resources))
+    return node.run("ccs_tool", "put", "--wait", "/var/s.xml", timeout=120)
+
+
+def problems(node):
+    text = " ".join(node.run("clustat", "--survival", timeout=60).out.split())
+    print(text)
+    return text
+
+
+def is_active(node, unit):
+    return node.run("systemctl", "-q", "is-active", unit).code == 0
+
+
+def test_nothing_of_a_service_starts_at_boot(cluster):
+    n1, n2 = cluster.lab.nodes
+    database = "postgresql@" + lab_postgres.CLUSTER.replace("/", "-")
+    for node in (n1, n2):
+        sh(node, "rm -rf /etc/postgresql/*")
+        lab_postgres.create(node)
+        node.write("/etc/fstab", "/var/disk /var/my-data ext4 defaults 0 2\n")
+        node.write(UNITS + "shop.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
+        node.write(UNITS + "shop.socket", "[Socket]\nListenStream=/run/shop\n[Install]\nWantedBy=sockets.target\n")
+        node.write(UNITS + "own.service", SLEEPER)
+        sh(node, "systemctl enable nginx postgresql shop shop.socket own")
+    done = put(n1, DISK + IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/><systemd name="shop" unit="shop"/>'
+               % lab_postgres.CONFIG)
+    assert done.code == 0, done
+    assert "at each boot" not in problems(n1)
+    boots = n2.boots()
+    sh(n2, "systemctl --no-block reboot")
+    wait_for(lambda: n2.boots() > boots and n2.is_up() and is_active(n2, "hawser.target"), "the reboot", timeout=150)
+    assert is_active(n2, "own")
+    assert sh(n2, "systemctl show --value -p InactiveExitTimestampMonotonic nginx shop shop.socket /var/my-data " +
+              database).split() == ["0"] * 5
+    wait_for(lambda: n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90).code == 0, "the move", timeout=120)
+    assert is_active(n2, "shop.socket") and not is_mounted(n1, "/var/my-data")
+
+    n1.write(UNITS + "backup.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
+    sh(n1, "systemctl enable backup")
+    assert "/var/disk is mounted at each boot, since backup.service is enabled" in problems(n2)
+    sh(n1, ": >/etc/fstab; systemctl daemon-reload")
+    assert "at each boot" not in problems(n2)
+    sh(n1, "systemctl disable hawser.target")
+    assert "systemctl disable nginx.service" in problems(n2)
+
+
+def test_ports_of_all_servers_and_spellings(cluster):
+    n1, n2 = cluster.lab.nodes
+    lab_postgres.create(n2)
+    n2.run("systemd-run", "/usr/bin/python3", "-c", LISTENER, check=True)
+    wait_for(lambda: ":5432" in sh(n2, "ss -ltn"), "the listener")
+    servers = ["apache", "mysql", "openldap", "named", "samba"]
+    n1.write("/var/never.xml", '<service name="never" autostart="0"/>')
+    sh(n1, "ccs_tool put /var/never.xml")
+    put(n1, IP + NGINX + '<ocf name="pg" type="pgsql"/><postgresql name="x" config_file="%s"/>' % lab_postgres.CONFIG +
+        "".join('<%s name="x"/>' % kind for kind in servers), 'depend="service:never"')
+    found = re.findall(r"(\w+):\w+: another program listens on port \d+: python3", problems(n1))
+    assert set(found) == {"systemd", "ocf", "postgresql", *servers}
+
+
+def test_a_new_service_waits_for_work_by_hand(cluster):
+    n1, n2 = cluster.lab.nodes
+    sh(n2, "mount /var/disk /mnt")
+    assert put(n1, DISK).code != 0
+    assert "on n2: umount /mnt" in problems(n1)
+    sh(n2, "umount /mnt")
+    cluster.wait_service("service:s", owner="n1")
+
+    done = put(n1, '<ocf name="data" type="Filesystem" device="/var/disk" directory="/var/my-data" fstype="ext4"/>')
+    assert done.code == 0, done
+    sh(n2, "systemd-run -u writer -p StandardOutput=append:/var/my-data/rows sleep 900")
+    assert "holds the data of a running process" in problems(n1)
+    assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code != 0
+    assert is_active(n2, "writer") and not is_mounted(n2, "/var/my-data")
+
+
+def test_a_probe_spares_the_stop_of_what_does_not_run(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in (n1, n2):
+        node.write("/var/noted", '#!/bin/sh\necho "$1 $OCF_RESKEY_CRM_meta_interval" >>/run/calls\n'
+                   'exec /usr/lib/ocf/resource.d/heartbeat/Dummy "$1"\n', 0o755)
+        sh(node, "mount --bind /var/noted /usr/lib/ocf/resource.d/heartbeat/Delay")
+    sh(n2, "systemctl start nginx; touch /run/up")
+    loaded = sh(n1, "systemctl show -p UnitsLoadTimestampMonotonic")
+    put(n1, NGINX + '<ocf name="a" type="Delay" state="/run/up"/>', 'autostart="0"')
+    wait_for(lambda: "stop" in sh(n2, "cat /run/calls") and not is_active(n2, "nginx"), "the stop on n2")
+    assert sh(n1, "grep -v meta-data /run/calls") == "monitor 0"
+    assert loaded and sh(n1, "systemctl show -p UnitsLoadTimestampMonotonic") == loaded
+
+
+def test_maintenance_shows_what_runs_and_does_not_end_over_a_part(cluster):
+    n1, n2 = cluster.lab.nodes
+    sh(n1, "ccs_tool maintenance on")
+    put(n1, DISK + '<ocf name="a" type="Dummy" state="/run/up"/>' + NGINX)
+    sh(n2, "mount /var/disk /var/my-data; systemctl start nginx")
+    done = n1.run("ccs_tool", "maintenance", "off", timeout=90)
+    assert done.code and "only a part of service:s runs on n2" in done.err and "ocf:a is not active" in done.err, done
+    assert "s runs in part on n2" in problems(n1)
+    sh(n2, "touch /run/up")
+    wait_for(lambda: "s runs on n2" in problems(n1), "the notice")
+    sh(n1, "ccs_tool maintenance off")
+    wait_for(lambda: "found running on n2" in n2.log("rgmanager.log"), "the takeover")

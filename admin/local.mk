@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Only this layer and the console see these headers.
-ADMIN_ROOMS = collect problems check report review notify units tools ccs_tool
+ADMIN_ROOMS = collect problems check report review alerts units tools ccs_tool
 ADMIN_CPPFLAGS = $(AM_CPPFLAGS) $(ADMIN_ROOMS:%=-I$(srcdir)/admin/%)
 ADMIN_LIBS = libadmin.la libclustat.la libcmanverbs.la libccsdvalidate.la libccsdcore.la libcmantake.la libcmand.la \
 	libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS) $(ZLIB_LIBS)
@@ -9,9 +9,11 @@ noinst_LTLIBRARIES += libadmin.la
 libadmin_la_CPPFLAGS = $(ADMIN_CPPFLAGS)
 libadmin_la_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
 libadmin_la_SOURCES = \
+	admin/collect/admin_json.h admin/collect/collect.h admin/collect/collect.c admin/collect/status_alerts.c \
 	admin/collect/status_imports.c admin/collect/status_outlook.c admin/collect/status_outsiders.c \
 	admin/collect/status_parts.h admin/collect/status_parts.c fenced/tools/fence_tool_ls.c
 libadmin_la_SOURCES += \
+	admin/problems/problems_alerts.c admin/problems/problems_causes.c admin/problems/problems_print.c \
 	admin/problems/problems.h admin/problems/problems.c admin/problems/problems_cluster.c admin/problems/problems_parts.h \
 	admin/problems/problems_replicas.c admin/problems/problems_routers.c admin/problems/problems_services.c \
 	admin/problems/problems_survival.c
@@ -32,6 +34,7 @@ dist_man_MANS += man/clustat.8 man/clusvcadm.8 man/cman_tool.8 man/ccs_tool.8
 hawserlibexec_PROGRAMS += hawser-rehearse
 
 clustat_SOURCES = \
+	admin/tools/clustat_alerts.c \
 	admin/tools/clustat.c admin/tools/clustat_availability.h admin/tools/clustat_availability.c \
 	admin/tools/clustat_history.h admin/tools/clustat_history.c admin/tools/clustat_print.h admin/tools/clustat_print.c \
 	admin/tools/clustat_problems.h admin/tools/clustat_problems.c admin/tools/trip_print.h admin/tools/trip_print.c
@@ -67,7 +70,8 @@ libccstool_la_SOURCES = \
 	admin/ccs_tool/ccs_tool_stale.c admin/ccs_tool/ccs_tool_update.c admin/ccs_tool/ccs_tool_upgrade.c
 ccs_tool_SOURCES = admin/ccs_tool/ccs_tool.c
 ccs_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
-ccs_tool_LDADD = libccstool.la libadmin.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
+ccs_tool_LDADD = libccstool.la libadmin.la libcmantake.la libcmanoutcome.la \
+	libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
 	libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 
 hawser_rehearse_SOURCES = \
@@ -92,3 +96,6 @@ test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c
 test_cman_check_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_check_LDADD = $(ADMIN_LIBS) $(NFT_LIBS) $(CMOCKA_LIBS)
+
+include admin/alerts/local.mk
+include admin/units/local.mk

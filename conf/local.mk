@@ -38,13 +38,12 @@ uninstall-hook:
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
 	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service \
 	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service \
-	conf/systemd/hawser-keep-cmand.service \
+	conf/systemd/hawser-keep-cmand.service conf/systemd/hawser-alertd.service conf/systemd/hawser-alertd.path \
 	conf/systemd/hawser-shutdown.service
 if WITH_GNBD
 UNITS += conf/systemd/gnbd_serv.service conf/systemd/gnbd_import.service
 endif
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target
-UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop conf/systemd/hawser-unit-imports
 # Drop-ins for the units of other packages.
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
 DLM_UNIT = conf/systemd/dlm-hawser.conf
@@ -53,8 +52,6 @@ SLEEP_UNIT = conf/systemd/sleep-hawser.conf
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA = $(UNITS)
 dist_systemdsystemunit_DATA = $(UNITS_AS_THEY_ARE)
-unitscriptdir = $(hawserlibexecdir)
-nodist_unitscript_SCRIPTS = $(UNIT_HELPERS)
 corosyncunitdir = $(systemdsystemunitdir)/corosync.service.d
 dist_corosyncunit_DATA = $(COROSYNC_UNIT)
 qdeviceunitdir = $(systemdsystemunitdir)/corosync-qdevice.service.d
@@ -70,7 +67,7 @@ nodist_sleepunit_DATA = $(SLEEP_UNIT)
 else
 EXTRA_DIST += $(UNITS_AS_THEY_ARE) $(COROSYNC_UNIT)
 endif
-UNIT_FILES_MADE = $(UNITS) $(UNIT_HELPERS) $(DLM_UNIT) $(LVMLOCKD_UNIT) $(SLEEP_UNIT)
+UNIT_FILES_MADE = $(UNITS) $(DLM_UNIT) $(LVMLOCKD_UNIT) $(SLEEP_UNIT)
 check_DATA = $(UNIT_FILES_MADE)
 CLEANFILES += $(UNIT_FILES_MADE)
 EXTRA_DIST += $(UNIT_FILES_MADE:=.in) tests/cli/test_units.sh

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Parts of "state" (conf/hawser.schema.json) that clustat and the console both read. Every call has a deadline. */
+/* The readers behind collect.h. Every call has a deadline. */
 #ifndef STATUS_PARTS_H
 #define STATUS_PARTS_H
 
@@ -15,6 +15,7 @@ json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
 /* gnbd_import --json, and those of cluster.conf that this node lacks (state "missing") or serves ("local"). NULL: failed. */
 json_t *status_imports(void);
+json_t *status_alerts(void); /* {"missing": hawser-alertd is needed, and does not answer; "failing": [{name, error}]} */
 json_t *status_unsent(void); /* the ids of the members whose cluster.conf was edited, and not sent */
 /* For root: [{name, other_key}] of the absent nodes that answer. Takes a quarter of a second if a node is off. */
 struct cman_info;

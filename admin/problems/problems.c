@@ -4,7 +4,7 @@
 #include "clu_table.h"
 #include "problems_parts.h"
 
-#define MAX_TEXT 600 /* a cause or remedy of this length takes no further sentence */
+#define MAX_TEXT 1500 /* a cause or remedy of this length takes no further sentence */
 #define TYPE_PREFIX "service:"
 
 const json_t *problems_find(const json_t *array, const char *key, const char *value)
@@ -47,25 +47,23 @@ json_t *problem_add(struct problems *p, enum problem_severity severity, const ch
 {
 	static const char *const words[PROBLEM_NSEVERITIES] = { "fault", "warning", "notice" };
 	struct clu_buf key = CLU_BUF_INIT;
-	json_t *labels = json_object(), *problem;
+	json_t *problem;
 	va_list ap;
 
 	clu_buf_str(&key, kind);
-	for (; about && *about; about += 2) {
-		json_object_set_new(labels, about[0], clu_json_text(about[1]));
-		clu_buf_printf(&key, "\n%s", about[1]);
-	}
+	for (const char *const *pair = about; pair && *pair; pair += 2)
+		clu_buf_printf(&key, " %s=%s", pair[0], pair[1]);
 	problem = GET(p->by_key, clu_buf_text(&key));
 	if (!problem) {
+		problem = clu_finding_json(&(struct clu_finding){ .kind = kind, .severity = words[severity], .about = about });
+		json_object_set_new(problem, "key", clu_json_text(clu_buf_text(&key)));
 		va_start(ap, title);
-		problem = json_pack("{s:s, s:s, s:o, s:s, s:s, s:O}", "kind", kind, "severity", words[severity], "title",
-			plain_text(title, ap), "cause", "", "remedy", "", "about", labels);
+		json_object_set_new(problem, "title", plain_text(title, ap));
 		va_end(ap);
 		json_object_set_nocheck(p->by_key, clu_buf_text(&key), problem);
 		if (json_array_append_new(p->found[severity], problem) < 0)
 			problem = NULL;
 	}
-	json_decref(labels);
 	clu_buf_free(&key);
 	return problem;
 }
@@ -73,13 +71,9 @@ json_t *problem_add(struct problems *p, enum problem_severity severity, const ch
 static void append(json_t *problem, const char *key, json_t *sentence)
 {
 	const char *old = text_of(problem, key), *text = json_string_value(sentence);
-	/* The daemons name the bare command, and it destroys data if the node runs. */
-	bool vouches = text && !strncmp(text, "fence_ack_manual", strlen("fence_ack_manual"));
 
 	if (text && !strstr(old, text) && strlen(old) < MAX_TEXT)
-		json_object_set_new(problem, key,
-			json_sprintf("%s%s%s%s", old, *old ? "; " : "", text,
-				vouches ? " (only if you know that the machine is off)" : ""));
+		json_object_set_new(problem, key, json_sprintf("%s%s%s", old, *old ? "; " : "", text));
 	json_decref(sentence);
 }
 
@@ -99,6 +93,13 @@ void problem_remedy(json_t *problem, const char *fmt, ...)
 	va_start(ap, fmt);
 	append(problem, "remedy", plain_text(fmt, ap));
 	va_end(ap);
+}
+
+void problem_remedy_from(json_t *problem, const char *prefix, const json_t *source)
+{
+	problem_remedy(problem, "%s%s%s", prefix, text_of(source, "remedy"),
+		clu_finding_verb(source) == CLU_DO_CONFIRM_OFF ? PROBLEM_ONLY_IF_OFF : "");
+	json_array_extend(GET(problem, "actions"), GET(source, "actions"));
 }
 
 void problem_since(json_t *problem, json_int_t time)
@@ -139,6 +140,7 @@ json_t *problems_judge(const json_t *state)
 	problems_of_services(&p);
 	problems_of_replicas(&p);
 	survival = problems_of_survival(&p);
+	problems_of_alerts(&p);
 	problems_of_pair(&p);
 	problems_of_routers(&p, p.node, state);
 	EACH(peer, GET(state, "peers"))
@@ -147,6 +149,7 @@ json_t *problems_judge(const json_t *state)
 		json_array_extend(all, p.found[i]);
 		json_decref(p.found[i]);
 	}
+	problems_link_causes(&p, all);
 	json_decref(p.by_key);
 	return json_pack("{s:o, s:o}", "problems", all, "survival", survival);
 }

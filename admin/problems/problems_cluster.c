@@ -15,6 +15,8 @@ static void daemon_down(struct problems *p, const char *node, const char *daemon
 	problem_cause(f, silent ? "it hangs, or the machine is overloaded" : "it has ended, or was not started");
 	problem_remedy(f, "read /var/log/cluster/%s.log on %s%s", daemon, node,
 		silent ? "" : ", then systemctl start hawser.target");
+	clu_finding_action(f, silent ? CLU_DO_NOTHING : CLU_DO_JOIN, node);
+	clu_finding_action(f, CLU_DO_READ_LOG, node);
 }
 
 static void failing_exports(struct problems *p, const char *node, const json_t *exports)
@@ -72,6 +74,7 @@ static void missing_exports(struct problems *p, const char *node, const json_t *
 			"%s does not export %s, which other nodes import", node, text_of(i, "name"));
 		problem_cause(f, exports ? "gnbd_serv has not opened its disk" : "gnbd_serv does not run, or does not answer");
 		problem_remedy(f, exports ? "read /var/log/cluster/gnbd_serv.log on %s" : "systemctl start gnbd_serv on %s", node);
+		clu_finding_action(f, CLU_DO_READ_LOG, node);
 	}
 }
 
@@ -210,6 +213,7 @@ static void configuration(struct problems *p, const json_t *quorum)
 				  "if none has restarted yet, ccs_tool rollback VERSION can undo the change");
 	else
 		problem_remedy(f, "cman_tool status names the next step");
+	clu_finding_action(f, CLU_DO_ROLL_BACK);
 }
 
 static void maintenance(struct problems *p)
@@ -223,6 +227,7 @@ static void maintenance(struct problems *p)
 		f = problem_add(p, PROBLEM_WARNING, "services-locked", NULL, "The services are locked");
 		problem_cause(f, "no service starts or fails over");
 		problem_remedy(f, "when the work is done: clusvcadm -u");
+		clu_finding_action(f, CLU_DO_UNLOCK);
 	}
 	if (!*phase || !p->services)
 		return;
@@ -231,9 +236,10 @@ static void maintenance(struct problems *p)
 	else
 		f = problem_add(p, PROBLEM_NOTICE, "maintenance", NULL, "The cluster is in maintenance mode");
 	problem_cause(f, "no service is checked, and none fails over");
-	if (strncmp(phase, "on;", strlen("on;")) != 0)
+	if (!is_set(p->outlook, "maintenance_steady"))
 		problem_cause(f, "%s", phase);
 	problem_remedy(f, "when the work is done: ccs_tool maintenance off");
+	clu_finding_action(f, CLU_DO_END_MAINTENANCE);
 	problem_since(f, since);
 }
 
@@ -266,6 +272,7 @@ static void qnetd_vote(struct problems *p, const json_t *quorum, const json_t *m
 	f = problem_add(p, PROBLEM_WARNING, "quorum-device", NULL, "The quorum device gives %s no votes", name);
 	problem_cause(f, "%s does not reach qnetd on %s, or lacks its certificates", name, text_of(quorum, "qnetd"));
 	problem_remedy(f, "see corosync-qdevice.log on %s", name);
+	clu_finding_action(f, CLU_DO_READ_LOG, name);
 }
 
 void problems_of_cluster(struct problems *p)
@@ -279,6 +286,7 @@ void problems_of_cluster(struct problems *p)
 			"The quorum is not known on %s", p->node);
 		problem_cause(f, "%s", *error ? error : "corosync does not answer");
 		problem_remedy(f, "cman_tool check finds what keeps the node from joining");
+		clu_finding_action(f, CLU_DO_CHECK_NODE, p->node);
 		return;
 	}
 	keys(p);
@@ -329,6 +337,8 @@ static void absent(struct problems *p, const char *name)
 	problem_cause(f, fenced ? "it has not joined since its fencing" : "it is not a cluster member");
 	problem_remedy(f, "%sswitch it on, or start hawser.target there; if it does not join, run cman_tool check there",
 		fenced ? "fence_tool history shows why it was fenced; " : "");
+	clu_finding_action(f, fenced ? CLU_DO_READ_FENCE_HISTORY : CLU_DO_NOTHING);
+	clu_finding_action(f, CLU_DO_JOIN, name);
 	problem_since(f, fenced ? number_of(done, "done_us") / 1000000 : 0);
 }
 
@@ -343,20 +353,24 @@ static void present(struct problems *p, const json_t *node)
 		f = problem_add(p, PROBLEM_WARNING, "node-drained", ABOUT("node", name), "%s is drained", name);
 		problem_cause(f, "no service starts there");
 		problem_remedy(f, "when the work is done: clusvcadm --undrain %s", name);
+		clu_finding_action(f, CLU_DO_UNDRAIN, name);
 	} else if (p->services && !is_set(node, "rgmanager") && !text_is(GET(peer, "daemons"), "rgmanager", "down")) {
 		f = problem_add(p, PROBLEM_WARNING, "node-not-ready", ABOUT("node", name), "%s has no rgmanager", name);
 		problem_cause(f, "its rgmanager does not run, or is not ready yet, so no service starts there");
 		problem_remedy(f, "read /var/log/cluster/rgmanager.log on %s; if it has ended, systemctl start hawser.target", name);
+		clu_finding_action(f, CLU_DO_READ_LOG, name);
 	}
 	if (is_set(problems_find(GET(p->outlook, "nodes"), "name", name), "unhealthy")) {
 		f = problem_add(p, PROBLEM_WARNING, "node-unhealthy", ABOUT("node", name), "%s fails its health check", name);
 		problem_cause(f, "services avoid it while another node is healthy");
 		problem_remedy(f, "the line rg.health in the log of %s names the check", name);
+		clu_finding_action(f, CLU_DO_READ_LOG, name);
 	}
 	if (done && !is_set(done, "standing") && p->now - fenced_at < FENCING_SHOWN_S) {
 		f = problem_add(p, PROBLEM_NOTICE, "node-returned", ABOUT("node", name), "%s was fenced, and is back", name);
 		problem_cause(f, "it had stopped answering, or somebody asked for the fencing");
 		problem_remedy(f, "fence_tool history shows why");
+		clu_finding_action(f, CLU_DO_READ_FENCE_HISTORY);
 		problem_since(f, fenced_at);
 	}
 }
@@ -372,6 +386,7 @@ static void fence_devices(struct problems *p, const char *name)
 		f = problem_add(p, PROBLEM_FAULT, "fence-alarm", ABOUT("node", name), "%s outlived its fencing", name);
 		problem_cause(f, "%s", alarm);
 		problem_remedy(f, "correct the port or address of its fence device, and prove it with a drill");
+		clu_finding_action(f, CLU_DO_EDIT_FENCING, name);
 	}
 	EACH(method, p->fence_methods) {
 		if (!text_is(method, "node", name) || !text_is(method, "result", "failed") || !number_of(method, "method"))
@@ -381,6 +396,8 @@ static void fence_devices(struct problems *p, const char *name)
 			"Fence method %s of %s fails", text_of(method, "name"), name);
 		problem_cause(f, "%s", text_of(method, "why"));
 		problem_remedy(f, "repair the device or the way to it, then run fence_check on the node that could not use it");
+		clu_finding_action(f, CLU_DO_CHECK_FENCING);
+		clu_finding_action(f, CLU_DO_EDIT_FENCING, name);
 	}
 }
 
@@ -395,13 +412,15 @@ static void victim(struct problems *p, const json_t *node)
 	if (runs) {
 		problem_cause(f, "its cmand answers, so it may be serving; services wait until it has joined, or is fenced");
 		problem_remedy(f, "do not acknowledge its fencing; cman_tool check finds what keeps the nodes apart");
+	} else if (text_is(node, "state", "fencing") && !number_of(node, "attempts")) {
+		problem_cause(f, "%s", text_of(node, "why"));
+		problem_remedy(f, "wait for the fence agent; fence_tool ls shows its progress");
 	} else {
 		problem_cause(f, "%s", text_of(node, "why"));
-		if (text_is(node, "state", "fencing") && !number_of(node, "attempts"))
-			problem_remedy(f, "wait for the fence agent; fence_tool ls shows its progress");
-		else
-			problem_remedy(f, "%s", text_of(node, "remedy"));
+		problem_remedy(f, "%s" PROBLEM_ONLY_IF_OFF, text_of(node, "remedy"));
+		clu_finding_action(f, CLU_DO_CONFIRM_OFF, name);
 	}
+	clu_finding_action(f, CLU_DO_EDIT_FENCING, name);
 	problem_since(f, number_of(node, "since_us") / 1000000);
 }
 

@@ -3,15 +3,12 @@
 #ifndef PROBLEMS_PARTS_H
 #define PROBLEMS_PARTS_H
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "clu_buf.h"
+#include "admin_json.h"
+#include "clu_finding.h"
 #include "problems.h"
 
-#define GET json_object_get
-#define EACH(item, array) for (size_t item##_at = 0; ((item) = json_array_get((array), item##_at)); item##_at++)
-#define ABOUT(...) ((const char *const[]){ __VA_ARGS__, NULL })
+/* The daemons name the bare command, and it destroys data if the node runs. */
+#define PROBLEM_ONLY_IF_OFF " (only if you know that the machine is off)"
 
 enum problem_severity {
 	PROBLEM_FAULT, /* something does not serve */
@@ -37,29 +34,9 @@ json_t *problem_add(struct problems *p, enum problem_severity severity, const ch
 /* Each appends a sentence to the cause or the remedy, unless it is there already. */
 void problem_cause(json_t *problem, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void problem_remedy(json_t *problem, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Takes over the remedy and the actions that rgmanager gives for a service. */
+void problem_remedy_from(json_t *problem, const char *prefix, const json_t *source);
 void problem_since(json_t *problem, json_int_t time); /* 0: not known */
-
-static inline const char *text_of(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(GET(object, key));
-
-	return text ? text : "";
-}
-
-static inline bool text_is(const json_t *object, const char *key, const char *text)
-{
-	return !strcmp(text_of(object, key), text);
-}
-
-static inline json_int_t number_of(const json_t *object, const char *key)
-{
-	return json_integer_value(GET(object, key));
-}
-
-static inline bool is_set(const json_t *object, const char *key)
-{
-	return json_is_true(GET(object, key));
-}
 
 const json_t *problems_find(const json_t *array, const char *key, const char *value); /* the first such item; NULL: none */
 const char *problems_short_name(const char *service); /* as clusvcadm takes it */
@@ -72,7 +49,9 @@ void problems_of_cluster(struct problems *p);
 void problems_of_nodes(struct problems *p);
 void problems_of_services(struct problems *p);
 void problems_of_replicas(struct problems *p);
+void problems_of_alerts(struct problems *p);
 void problems_of_pair(struct problems *p);
 json_t *problems_of_survival(struct problems *p); /* returns "survival" */
+void problems_link_causes(const struct problems *p, json_t *all); /* sets "caused_by" */
 
 #endif

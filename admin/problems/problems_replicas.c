@@ -19,6 +19,7 @@ static void out_of_sync(struct problems *p, const json_t *s, const json_t *repli
 		problem_remedy(f, "a copy or rewind may be under way; if not, check its link to the primary, and see rgmanager(8)");
 	else
 		problem_remedy(f, "check the node, its copy and its link to the primary; rgmanager(8) explains the causes");
+	clu_finding_action(f, text_is(s, "state_name", "disabled") ? CLU_DO_ENABLE : CLU_DO_NOTHING, text_of(s, "name"));
 }
 
 void problems_of_replicas(struct problems *p)
@@ -40,6 +41,7 @@ void problems_of_replicas(struct problems *p)
 				"The agent of %s fails on %s", of, node);
 			problem_cause(f, "%s", text_of(replica, "error"));
 			problem_remedy(f, "remove the cause; the action is repeated");
+			clu_finding_action(f, CLU_DO_READ_LOG, node);
 		}
 		if (!*text_of(replica, "warning"))
 			continue;
@@ -47,5 +49,6 @@ void problems_of_replicas(struct problems *p)
 			"The copy of %s on %s needs attention", of, node);
 		problem_cause(f, "%s", text_of(replica, "warning"));
 		problem_remedy(f, "remove the cause on that node");
+		clu_finding_action(f, CLU_DO_READ_LOG, node);
 	}
 }

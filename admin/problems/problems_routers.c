@@ -36,6 +36,7 @@ static void virtual_server(struct problems *p, const char *router, const json_t 
 			problem_cause(f, "%s: %s", text_of(server, "name"),
 				text_is(server, "state", "down") ? last_check(server) : "it is drained, disabled or has the weight 0");
 		problem_remedy(f, "lvsadm show on the router lists the real servers; repair or enable one");
+		clu_finding_action(f, CLU_DO_EDIT_ROUTER, router);
 		return;
 	}
 	EACH(server, GET(v, "servers")) {
@@ -47,6 +48,22 @@ static void virtual_server(struct problems *p, const char *router, const json_t 
 			text_of(server, "name"), name);
 		problem_cause(f, "%s", last_check(server));
 		problem_remedy(f, "repair it; it gets connections again when it passes its check");
+	}
+}
+
+static void firewall(struct problems *p, const char *node, const json_t *router)
+{
+	json_t *f = problem_add(p, PROBLEM_FAULT, "router-firewall", ABOUT("router", text_of(router, "name")),
+		"The firewall blocks the router %s", text_of(router, "name"));
+
+	if (text_is(router, "director", "ipvs")) {
+		problem_cause(f, "no reply of a real server passes %s", node);
+		problem_remedy(f, "on every router, run iptables -I FORWARD -s NETWORK_OF_THE_SERVERS -j ACCEPT, or the same in"
+				  " nft; check that nat_router is the servers' gateway");
+	} else {
+		problem_cause(f, "a forward chain on %s drops the clients' packets", node);
+		problem_remedy(f, "on every router, add \"ct status dnat accept\" to that chain, or run"
+				  " iptables -I FORWARD -m conntrack --ctstate DNAT -j ACCEPT");
 	}
 }
 
@@ -64,20 +81,17 @@ void problems_of_routers(struct problems *p, const char *node, const json_t *vie
 				silent ? "does not answer" : "cannot apply its table");
 			problem_cause(f, silent ? "the state of its servers is not known" : "the kernel does not forward as configured");
 			problem_remedy(f, "read the log of lvsd on %s", node);
+			clu_finding_action(f, CLU_DO_READ_LOG, node);
 		}
-		if (GET(router, "firewall")) {
-			f = problem_add(p, PROBLEM_FAULT, "router-firewall", ABOUT("router", name),
-				"The firewall blocks the router %s", name);
-			problem_cause(f, "a forward chain on %s drops the clients' packets", node);
-			problem_remedy(f, "on every router, add \"ct status dnat accept\" to that chain, or run"
-					  " iptables -I FORWARD -m conntrack --ctstate DNAT -j ACCEPT");
-		}
+		if (GET(router, "firewall"))
+			firewall(p, node, router);
 		if (*text_of(router, "reload_error")) {
 			f = problem_add(p, PROBLEM_WARNING, "router-refused", ABOUT("router", name),
 				"The router %s has refused its configuration", name);
 			problem_cause(f, "it goes on with the earlier one, and its next start may fail: %s",
 				text_of(router, "reload_error"));
 			problem_remedy(f, "correct the file on %s, then reload the router", node);
+			clu_finding_action(f, CLU_DO_EDIT_ROUTER, name);
 		}
 		EACH(v, GET(router, "virtuals"))
 			virtual_server(p, name, v);
@@ -91,6 +105,7 @@ static void add_to_pair(struct problems *p, enum problem_severity severity, cons
 
 	problem_cause(f, "%s", cause);
 	problem_remedy(f, "%s", remedy);
+	clu_finding_action(f, strcmp(kind, "pair-files") ? CLU_DO_READ_LOG : CLU_DO_COPY_ROUTER_FILE);
 }
 
 void problems_of_pair(struct problems *p)
@@ -105,6 +120,7 @@ void problems_of_pair(struct problems *p)
 
 		problem_cause(f, "%s", *error ? error : "it has ended, so this router neither serves nor takes over");
 		problem_remedy(f, "read its log%s", *error ? "" : ", then systemctl start pulse");
+		clu_finding_action(f, CLU_DO_READ_LOG, p->node);
 		return;
 	}
 	if (!json_is_object(pulse))

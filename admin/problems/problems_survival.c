@@ -121,6 +121,8 @@ static enum answer can_be_fenced(struct problems *p, const char *name, const jso
 	problem_cause(f, "%s, so its loss would hold every failover up",
 		has_none ? "it has no fence method" : "none of its fence methods passed the last check");
 	problem_remedy(f, has_none ? "give it a fence method in cluster.conf" : "repair a fence method, then run fence_check");
+	clu_finding_action(f, has_none ? CLU_DO_NOTHING : CLU_DO_CHECK_FENCING);
+	clu_finding_action(f, has_none ? CLU_DO_ADD_FENCING : CLU_DO_EDIT_FENCING, name);
 	return NO;
 }
 

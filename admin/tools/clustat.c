@@ -16,6 +16,7 @@
 #include "clu_client.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
+#include "clu_usage.h"
 #include "clustat_availability.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
@@ -132,31 +133,35 @@ static int report(void)
 	return code;
 }
 
-static int usage(FILE *f, int code)
-{
-	fprintf(f, "Usage: clustat [OPTION]...\n"
+static const struct clu_usage usage = {
+	.head = "Usage: clustat [OPTION]...\n"
 		"       clustat --history | --availability | --resources [SERVICE] [--json]\n"
 		"       clustat --problems | --survival [--json]\n"
-		"Members and services of the cluster.\n\n"
-		"  -i SECONDS          repeat until interrupted\n"
-		"  -I                  print the local node id and exit\n"
-		"  -m, --member=NAME   that member only; exit 0 if it is online, 1 if not\n"
-		"  -s, --service=NAME  that service only; exit 0 if it runs\n"
-		"  -l, --long          long form for services\n"
-		"  -x, --xml           XML\n"
-		"      --json          JSON, with reasons and what is waited for\n"
-		"      --problems      what is wrong, with cause and remedy; exit 1 for a fault, 3 for warnings only\n"
-		"      --survival      the same after a new check of all nodes, and what the loss of each node would do\n"
-		"      --history       the last failovers, moves and starts: cause, and time of each stage\n"
-		"      --availability  share of time up, mean times to failure and to repair\n"
-		"      --resources     the state of each resource\n"
-		"  -Q, --quorum        no output; exit 0 if quorate, 1 if not\n"
-		"  -f                  accepted; every answer comes from the local daemon\n"
-		"  -v, -V, --version   version\n"
-		"  -h, --help          this text\n\n"
-		"Manual: man 8 clustat\n");
-	return code;
-}
+		"Members and services of the cluster.\n\n",
+	.tail = "\nManual: man 8 clustat\n",
+	.column = 22,
+	.options = {
+		{ 'i', true, "interval", "=SECONDS", "repeat until interrupted" },
+		{ 'I', true, "node-id", "", "print the local node id and exit" },
+		{ 'm', true, "member", "=NAME", "that member only; exit 0 if it is online, 1 if not" },
+		{ 's', true, "service", "=NAME", "that service only; exit 0 if it runs" },
+		{ 'l', true, "long", "", "long form for services" },
+		{ 'x', true, "xml", "", "XML" },
+		{ 'J', false, "json", "", "JSON, with reasons and what is waited for" },
+		{ 'P', false, "problems", "",
+			"what is wrong, with cause and remedy; exit 1 for a fault, 3 for warnings only" },
+		{ 'S', false, "survival", "",
+			"the same after a new check of all nodes, and what the loss of each node would do" },
+		{ 'H', false, "history", "", "the last failovers, moves and starts: cause, and time of each stage" },
+		{ 'A', false, "availability", "", "share of time up, mean times to failure and to repair" },
+		{ 'R', false, "resources", "", "the state of each resource" },
+		{ 'T', false, "test-alerts", "", "send a notice to each recipient of <alerts>" },
+		{ 'Q', true, "quorum", "", "no output; exit 0 if quorate, 1 if not" },
+		{ 'f', true, "fast", "", "accepted; every answer comes from the local daemon" },
+		{ 'v', true, "version", "", "version; also -V" },
+		{ 'h', true, "help", "", "this text" },
+	},
+};
 
 static int local_id(void)
 {
@@ -198,24 +203,19 @@ static void name_service(const char *name)
 
 int main(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "member", required_argument, NULL, 'm' }, { "service", required_argument, NULL, 's' },
-		{ "long", no_argument, NULL, 'l' }, { "xml", no_argument, NULL, 'x' }, { "json", no_argument, NULL, 'J' },
-		{ "quorum", no_argument, NULL, 'Q' }, { "interval", required_argument, NULL, 'i' },
-		{ "history", no_argument, NULL, 'H' }, { "version", no_argument, NULL, 'v' }, { "help", no_argument, NULL, 'h' },
-		{ "problems", no_argument, NULL, 'P' }, { "survival", no_argument, NULL, 'S' },
-		{ "availability", no_argument, NULL, 'A' }, { "resources", no_argument, NULL, 'R' }, { NULL, 0, NULL, 0 },
-	};
+	struct clu_getopt_spec spec = clu_usage_spec(&usage);
 	struct clustat_view view = { NULL, NULL };
 	int c, question = 0;
 
 	clu_stdout_watch("clustat");
-	while ((c = clu_getopt(argc, argv, "fIls:m:i:xvVQh", longs, "sm", 2)) != -1) {
+	spec.letters[strlen(spec.letters)] = 'V';
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "sm", 2)) != -1) {
 		switch (c) {
 		case 'I':
 		case 'Q':
 		case 'P':
 		case 'S':
+		case 'T':
 			question = c;
 			break;
 		case 'f':
@@ -258,19 +258,25 @@ int main(int argc, char **argv)
 			printf("clustat version %s\n", PACKAGE_VERSION);
 			return 0;
 		case 'h':
-			return usage(stdout, 0);
+			clu_usage_print(&usage);
+			return 0;
 		default:
-			return usage(stderr, 2);
+			fprintf(stderr, "%sclustat --help lists the options.\n", usage.head);
+			return 2;
 		}
 	}
 	if (view.verb && !*opt.service && optind < argc)
 		name_service(argv[optind++]);
 	clu_args_end(argc, argv, optind);
-	clu_args_one_of("IQHARPS");
+	clu_args_one_of("IQHARPST");
 	clu_args_one_of("xJ");
 	if (question == 'P' || question == 'S') {
 		clu_args_only(question == 'P' ? "--problems" : "--survival", "PSJf");
 		return clustat_problems(question == 'S', opt.json);
+	}
+	if (question == 'T') {
+		clu_args_only("--test-alerts", "Tf");
+		return clustat_test_alerts();
 	}
 	if (question) {
 		clu_args_only(question == 'I' ? "-I" : "-Q", "IQf");

@@ -3,94 +3,12 @@
 
 #include "clustat_problems.h"
 
-#include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "clu_running.h"
 #include "clu_table.h"
-#include "cman_in_force.h"
-#include "cman_print.h"
-#include "fence_tool_ls.h"
+#include "collect.h"
 #include "problems_parts.h"
-#include "status_parts.h"
-
-enum { EXIT_FAULT = 1,
-	EXIT_WARNING = 3 };
-
-enum effort {
-	QUICK, /* below clustat's table */
-	WHOLE,
-	RECHECK, /* after a new preflight check */
-};
-
-static void add_cluster(json_t *state, const struct clustat_reading *reading, enum effort effort)
-{
-	const json_t *daemons = GET(state, "daemons");
-	const struct cman_info *info = reading->info;
-	const struct cman_member *own = cman_info_own(info);
-	json_t *links;
-
-	if (!geteuid() && text_is(daemons, "ccsd", "up") && text_is(daemons, "cmand", "up")) {
-		info = cman_in_force(info);
-		if (!info->device_alive && !*info->qnetd && info->expected != info->total)
-			json_object_set_new(state, "qdisk", status_qdisk());
-	}
-	if (own)
-		json_object_set_new(state, "node", clu_json_text(own->name));
-	json_object_set_new(state, "quorum", cman_json_status(info));
-	json_object_set_new(state, "members", cman_json_nodes(info, &(struct cman_nodes_opts){ 0 }));
-	json_object_set_new(state, "cluster", clustat_reading_json(reading));
-	if (text_is(daemons, "ccsd", "up"))
-		json_object_set_new(state, "unsent", status_unsent());
-	if (reading->fence)
-		json_object_set_new(state, "fence", fence_tool_json(reading->fence));
-	if (reading->report.have_services)
-		json_object_set_new(state, "outlook", status_outlook(effort == RECHECK));
-	/* The operator may have just fixed them. */
-	if (effort == WHOLE && json_array_size(GET(GET(state, "outlook"), "findings")))
-		json_object_set_new(state, "outlook", status_outlook(true));
-	if (!geteuid() &&
-		(effort != QUICK || !info->quorate || problems_find(GET(GET(state, "fence"), "victims"), "reason", "startup")))
-		json_object_set_new(state, "outsiders", status_outsiders(info));
-	if (!geteuid() && status_links(&links) == 0)
-		json_object_set_new(state, "links", links);
-	if (text_is(daemons, "dlmd", "up"))
-		json_object_set_new(state, "locks", status_of_tool((const char *[]){ "dlm_tool", "ls", "--json", NULL }, NULL));
-	if (text_is(daemons, "gnbd_serv", "up"))
-		json_object_set_new(state, "exports", status_of_tool((const char *[]){ "gnbd_export", "--json", NULL }, NULL));
-	json_object_set_new(state, "imports", status_imports());
-}
-
-/* reading NULL: corosync does not answer. */
-static json_t *judge(const struct clustat_reading *reading, enum effort effort)
-{
-	char host[HOST_NAME_MAX + 1] = "";
-	struct clu_buf why = CLU_BUF_INIT;
-	json_t *state, *result;
-
-	gethostname(host, sizeof(host) - 1);
-	state = json_pack("{s:o, s:I, s:o}", "node", clu_json_text(host), "time", (json_int_t)time(NULL), "daemons",
-		status_daemons());
-	if (reading)
-		add_cluster(state, reading, effort);
-	if (!geteuid())
-		json_object_set_new(state, "routers", status_routers());
-	if (!geteuid() && clu_running("pulse") && json_object_set_new(state, "pulse", status_pulse(&why)) < 0)
-		json_object_set_new(state, "errors", json_pack("{s:o}", "pulse", clu_json_text(clu_buf_text(&why))));
-	result = problems_judge(state);
-	json_decref(state);
-	clu_buf_free(&why);
-	return result;
-}
-
-static void print_problem(const json_t *f, struct clu_buf *ret)
-{
-	clu_buf_printf(ret, " %s: %s\n   cause:  %s\n   remedy: %s\n", text_of(f, "severity"), text_of(f, "title"),
-		text_of(f, "cause"),
-		text_of(f, "remedy"));
-}
 
 /* COMPAT: scripts search clustat's output for the words of its table, such as "rgmanager". These would repeat them. */
 static bool is_in_table(const json_t *f)
@@ -105,18 +23,14 @@ static bool is_in_table(const json_t *f)
 
 void clustat_problems_append(const struct clustat_reading *reading, bool brief, struct clu_buf *ret)
 {
-	json_t *all = judge(reading, QUICK);
-	const json_t *f;
-	bool any = false;
+	json_t *state = collect_state_from(reading, COLLECT_QUICK), *list = GET(state, "problems");
 
-	EACH(f, GET(all, "problems")) {
-		if (brief && is_in_table(f))
-			continue;
-		clu_buf_str(ret, any ? "" : "\n");
-		print_problem(f, ret);
-		any = true;
-	}
-	json_decref(all);
+	for (size_t i = json_array_size(list); brief && i--;)
+		if (is_in_table(json_array_get(list, i)))
+			json_array_remove(list, i);
+	clu_buf_str(ret, json_array_size(list) ? "\n" : "");
+	(brief ? problems_print_flat : problems_print)(list, ret);
+	json_decref(state);
 }
 
 static void print_survival(const json_t *nodes, struct clu_buf *ret)
@@ -139,39 +53,23 @@ static void print_survival(const json_t *nodes, struct clu_buf *ret)
 
 int clustat_problems(bool survival, bool json)
 {
-	struct clustat_reading reading;
+	json_t *state = collect_state(survival ? COLLECT_RECHECK : COLLECT_WHOLE), *list = GET(state, "problems");
+	json_t *all = json_pack("{s:O, s:O}", "problems", list, "survival", GET(state, "survival"));
 	struct clu_buf text = CLU_BUF_INIT;
-	int error = clustat_read(&reading);
-	bool joined = error == 0;
-	const json_t *list, *f;
-	json_t *all;
-	int code = 0;
+	int code = problems_exit_code(GET(all, "problems"));
 
-	/* The caller lacks rights, and has been told so. That says nothing about the cluster. */
-	if (error == -EACCES)
-		return EXIT_FAULT;
-	if (joined)
-		clustat_read_check(&reading);
-	all = judge(joined ? &reading : NULL, survival ? RECHECK : WHOLE);
-	list = GET(all, "problems");
-	if (!all || problems_find(list, "severity", "fault"))
-		code = EXIT_FAULT;
-	else if (problems_find(list, "severity", "warning"))
-		code = EXIT_WARNING;
 	if (survival)
 		print_survival(GET(all, "survival"), &text);
-	EACH(f, list)
-		print_problem(f, &text);
+	(isatty(STDOUT_FILENO) ? problems_print : problems_print_flat)(list, &text);
 	clu_buf_str(&text, code ? "" : "No problems.\n");
 	if (!all)
-		fputs("clustat: out of memory\n", stderr);
+		fputs("clustat: the list of problems cannot be read\n", stderr);
 	else if (json)
 		clu_json_print(stdout, all);
 	else
 		fputs(clu_buf_text(&text), stdout);
 	json_decref(all);
+	json_decref(state);
 	clu_buf_free(&text);
-	if (joined)
-		clustat_reading_free(&reading);
 	return code;
 }

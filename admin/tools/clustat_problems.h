@@ -10,5 +10,7 @@
 void clustat_problems_append(const struct clustat_reading *reading, bool brief, struct clu_buf *ret);
 /* clustat --problems and --survival. Prints, and returns the exit code. */
 int clustat_problems(bool survival, bool json);
+/* clustat_alerts.c; the exit code. */
+int clustat_test_alerts(void);
 
 #endif

@@ -35,6 +35,7 @@ static const struct rule {
 	{ "cluster/qdevice", "*", CCS_LIVE, members },
 	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
 	{ "cluster/gnbd*", "*", CCS_LIVE, "gnbd_serv and gnbd_import" },
+	{ "cluster/alerts*", "*", CCS_LIVE, "hawser-alertd" },
 	{ "cluster/ccsd", "*", CCS_LIVE, "ccsd" },
 	{ "cluster/logging*", "*", CCS_LIVE, members },
 	{ "cluster/rm", " central_processing disabled ", CCS_DAEMON, services },

@@ -7,16 +7,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "clustat_read.h"
 #include "cman_call.h"
-#include "cman_in_force.h"
-#include "cman_print.h"
-#include "status_parts.h"
-
-struct console_answer console_read_daemons(void)
-{
-	return console_ok(status_daemons());
-}
+#include "cman_info.h"
+#include "collect.h"
 
 static struct console_answer no_corosync(int error)
 {
@@ -24,24 +17,6 @@ static struct console_answer no_corosync(int error)
 
 	cman_call_explain_as("hawser-console", error, &why);
 	return console_error(502, "%s", clu_buf_text(&why));
-}
-
-struct console_answer console_read_links(void)
-{
-	json_t *links;
-	int r = status_links(&links);
-
-	return r < 0 ? no_corosync(r) : console_ok(links);
-}
-
-struct console_answer console_read_routers(void)
-{
-	return console_ok(status_routers());
-}
-
-struct console_answer console_read_outlook(void)
-{
-	return console_ok(status_outlook(false));
 }
 
 static struct cman_info *shared_look; /* the job writes it, and the broker reads it */
@@ -74,28 +49,12 @@ void console_look_keep(void)
 	look = *shared_look;
 }
 
-struct console_answer console_read_quorum(void)
+struct console_answer console_collect(const char *name)
 {
-	return console_ok(cman_json_status(cman_in_force(&look)));
-}
+	struct clu_buf why = CLU_BUF_INIT;
+	json_t *part = collect_part(name, &look, &why);
 
-struct console_answer console_read_members(void)
-{
-	return console_ok(cman_json_nodes(cman_in_force(&look), &(struct cman_nodes_opts){ 0 }));
-}
-
-struct console_answer console_read_cluster(void)
-{
-	static struct clustat_reading reading;
-
-	clustat_read_with(&look, &reading);
-	clustat_read_check(&reading);
-	return console_ok(clustat_reading_json(&reading));
-}
-
-struct console_answer console_read_outsiders(void)
-{
-	return console_ok(status_outsiders(&look));
+	return part ? console_ok(part) : console_error(502, "%s", clu_buf_text(&why));
 }
 
 struct console_answer console_read_failover(void)
@@ -107,21 +66,4 @@ struct console_answer console_read_failover(void)
 		if (!strcmp(console_string(json_array_get(json_object_get(move, "stages"), 0), "stage"), "lost"))
 			last = move;
 	return a.status == 200 ? console_ok(last) : a;
-}
-
-struct console_answer console_read_qdisk(void)
-{
-	return console_ok(status_qdisk());
-}
-
-struct console_answer console_read_imports(void)
-{
-	json_t *imports = status_imports();
-
-	return imports ? console_ok(imports) : console_error(502, "gnbd_import does not list the imports. Run it on that node.");
-}
-
-struct console_answer console_read_unsent(void)
-{
-	return console_ok(status_unsent());
 }

@@ -15,7 +15,7 @@
 
 #define WATCH_MS 6000
 #define PERIOD_MS 2000 /* for what changes without a notice */
-#define NOTICED_PERIOD_MS 10000 /* for counters, and for daemons of a release that sends no notices */
+#define NOTICED_PERIOD_MS 10000 /* for counters */
 #define GAP_MS 100 /* between two readings of a part, however many notices come */
 #define SETTLE_MS 200 /* from a notice to the reading: the daemons act first, and their next notices need no reading */
 #define GATHER_MS 150 /* so long a change waits for the other parts that are being read, to leave in one state */
@@ -31,7 +31,7 @@ static struct part {
 	const char *name; /* NULL: it is not shown */
 	enum console_scope scope;
 	const char *argv[4];
-	struct console_answer (*read)(void); /* instead of argv */
+	struct console_answer (*read)(void); /* instead of argv; without both, the collector reads it */
 	const char *daemon; /* whose notices tell of its changes; NULL, or none of notifiers[]: the part is polled */
 	const char *also[3]; /* other daemons whose notices concern it, by the beginning of their names */
 	bool uses_look; /* it is made from LOOK, and read again after it */
@@ -46,26 +46,27 @@ static struct part {
 #define LOOK (&parts[0])
 	{ NULL, CONSOLE_CLUSTER, .read = console_look, .daemon = "cmand", .also = { "qdiskd" } },
 #define DAEMONS (&parts[1])
-	{ "daemons", CONSOLE_NODE, .read = console_read_daemons },
-	{ "links", CONSOLE_NODE, .read = console_read_links, .also = { "cmand" } },
-	{ "quorum", CONSOLE_CLUSTER, .read = console_read_quorum, .daemon = "cmand", .uses_look = true },
-	{ "members", CONSOLE_CLUSTER, .read = console_read_members, .daemon = "cmand", .uses_look = true },
-	{ "cluster", CONSOLE_CLUSTER, .read = console_read_cluster, .daemon = "rgmanager", .also = { "fenced" }, .uses_look = true,
+	{ "daemons", .scope = CONSOLE_NODE },
+	{ "links", CONSOLE_NODE, .also = { "cmand" } },
+	{ "quorum", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true },
+	{ "members", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true },
+	{ "cluster", CONSOLE_CLUSTER, .daemon = "rgmanager", .also = { "fenced" }, .uses_look = true,
 		.counts_time = has_waiting_service },
-	{ "outlook", CONSOLE_CLUSTER, .read = console_read_outlook, .daemon = "rgmanager", .optional = true },
+	{ "outlook", CONSOLE_CLUSTER, .daemon = "rgmanager", .optional = true },
 	{ "failover", CONSOLE_CLUSTER, .read = console_read_failover, .daemon = "rgmanager", .optional = true },
-	{ "fence", CONSOLE_CLUSTER, { "fence_tool", "ls", "--json" }, .daemon = "fenced", .also = { "ccsd" },
+	{ "fence", CONSOLE_CLUSTER, .daemon = "fenced", .also = { "ccsd" },
 		.counts_time = has_victim },
-	{ "routers", CONSOLE_NODE, .read = console_read_routers, .also = { ROUTER, "rgmanager" } },
+	{ "routers", CONSOLE_NODE, .also = { ROUTER, "rgmanager" } },
 	{ "pulse", CONSOLE_NODE, .read = console_pulse, .daemon = "pulse", .optional = true },
-	{ "locks", CONSOLE_NODE, { "dlm_tool", "ls", "--json" }, .daemon = "dlmd", .optional = true },
-	{ "exports", CONSOLE_NODE, { "gnbd_export", "--json" }, .daemon = "gnbd_serv", .optional = true },
-	{ "imports", CONSOLE_NODE, .read = console_read_imports, .daemon = "ccsd", .counts_time = has_any },
+	{ "locks", CONSOLE_NODE, .daemon = "dlmd", .optional = true },
+	{ "exports", CONSOLE_NODE, .daemon = "gnbd_serv", .optional = true },
+	{ "imports", CONSOLE_NODE, .daemon = "ccsd", .counts_time = has_any },
 	{ "availability", CONSOLE_COUNTERS, { "clustat", "--availability", "--json" }, .daemon = "rgmanager" },
-	{ "qdisk", CONSOLE_CLUSTER, .read = console_read_qdisk, .daemon = "ccsd" },
-	{ "outsiders", CONSOLE_CLUSTER, .read = console_read_outsiders, .daemon = "cmand", .uses_look = true,
+	{ "qdisk", CONSOLE_CLUSTER, .daemon = "ccsd" },
+	{ "outsiders", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true,
 		.counts_time = has_any },
-	{ "unsent", CONSOLE_CLUSTER, .read = console_read_unsent, .daemon = "ccsd", .counts_time = has_any },
+	{ "alerts", CONSOLE_CLUSTER, .daemon = "ccsd" },
+	{ "unsent", CONSOLE_CLUSTER, .daemon = "ccsd", .counts_time = has_any },
 };
 
 #define N_DAEMONS 7
@@ -114,7 +115,9 @@ static struct console_answer read_part(void *ctx)
 		return LOOK->last;
 	if (p->optional && !clu_running(p->daemon))
 		return console_ok(json_null());
-	return p->read ? p->read() : console_run_json(p->argv);
+	if (p->read)
+		return p->read();
+	return *p->argv ? console_run_json(p->argv) : console_collect(p->name);
 }
 
 static void mark_stale(struct part *p, uint64_t read_at_ms)
@@ -265,14 +268,19 @@ static void follow_routers(const json_t *routers)
 	}
 }
 
+static bool is_named(const struct part *p, const char *name)
+{
+	return p->name && !strcmp(p->name, name);
+}
+
 static void store(struct part *p, struct console_answer a, uint64_t now)
 {
 	bool changed = a.status != p->last.status || !json_equal(a.body, p->last.body);
 
 	/* A daemon that hangs sends no notice, and neither does corosync. These two parts find them. */
-	if (changed && p->last.status && (p == DAEMONS || p->read == console_read_links))
+	if (changed && p->last.status && (p == DAEMONS || is_named(p, "links")))
 		mark_all_stale(now + SETTLE_MS);
-	if (p->read == console_read_routers)
+	if (is_named(p, "routers"))
 		follow_routers(a.body);
 	if (p == LOOK && a.status == 200)
 		console_look_keep();

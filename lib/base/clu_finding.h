@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * What the validator, a check, a review or the list of problems has found: "finding" of conf/hawser.schema.json.
+ * What the validator, a check, a review or the list of problems has found: as "problem" in conf/hawser.schema.json.
  * Programs decide by "kind", "severity", "about" and "actions". "title", "cause" and "remedy" are for people only.
  */
 #ifndef CLU_FINDING_H

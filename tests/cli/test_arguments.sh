@@ -39,6 +39,7 @@ done <<X
 2|$both|clustat --problems --survival
 2|$foreign|clustat --problems -s a
 2|$many|clustat --survival b
+2|$foreign|clustat --test-alerts -s a
 2|$foreign|clustat -Q -m b
 1|unknown option b|cman_tool status b
 1|-n b $foreign leave|cman_tool leave -n b

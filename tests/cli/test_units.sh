@@ -21,7 +21,8 @@ for u in $units; do
 	[ "$(value $u.service PartOf)" = hawser.target ] || bad "$u does not stop with the target"
 	grep -q "^Wants=.*\b$u\.service" "$src/conf/systemd/hawser.target" || bad "hawser.target does not want $u"
 	grep -q "^After=.*\b$u\.service" "$src/conf/systemd/hawser-start.service.in" || bad "a start does not wait for $u"
-	grep -q "^UNITS=.*[( ]${u}[) ]" conf/systemd/hawser-unit-stop || bad "a stop does not wait for $u"
+	sed -n '/^#define ALL_UNITS/,/^$/p' "$src/admin/units/unit_guard.c" | grep -qF "\"$u.service\"" ||
+		bad "a stop does not wait for $u"
 	[ -n "$(value $u.service ExecReload)" ] || bad "$u cannot be reloaded"
 	[ "$(value $u.service ConditionKernelCommandLine)" = '!nocluster' ] || bad "$u starts with nocluster"
 	grep -q "^\.It .*$u\.service" "$src/man/hawser.7" || bad "$u.service is not in hawser(7)"
@@ -64,9 +65,8 @@ for file in $(grep -l 'CLU_WANT_WATCHDOG' "$src"/*/daemon/*.c); do
 done
 [ -n "$(value rgmanager.service WatchdogSec)" ] && bad "rgmanager: a watchdog ends its guard, not the daemon"
 # The variables of the sample file and those of the units are the same.
-own=$(sed -n 's/^\([A-Z_]*\)=.*/\1/p' conf/systemd/hawser-unit-stop)
-grep -oh '\${\?[A-Z][A-Z_]*' conf/systemd/*.service conf/systemd/hawser-unit-stop | tr -d '${' |
-	grep -vxF -e MAINPID -e SECONDS -e EPOCHREALTIME -e "$own" | sort -u >"$tmp/used"
+grep -oh '\(\${\?\|setting("\)[A-Z][A-Z_]*' conf/systemd/*.service "$src"/admin/units/*.c | tr -cd 'A-Z_\n' |
+	grep -vxF MAINPID | sort -u >"$tmp/used"
 sed -n 's/^#\([A-Z_]*\)=.*/\1/p' "$src/conf/hawser.default" | sort >"$tmp/sample"
 diff "$tmp/used" "$tmp/sample" || bad "variables (< units, > conf/hawser.default)"
 while IFS='=' read -r name given; do
@@ -76,8 +76,8 @@ done < <(sed -n 's/^#\([A-Z_]*=\)/\1/p' "$src/conf/hawser.default")
 
 if type systemd-analyze >/dev/null 2>&1; then
 	# Our programs need not be installed for this; their options are not looked at.
-	for u in $units hawser-start hawser-stop hawser-stop@ hawser-shutdown hawser-keep-cmand; do
-		sed -E 's#^(Exec[A-Za-z]*)=[^ ]*/(hawser-unit-[a-z]*|ccsd|cman_tool|cmannotifyd|qdiskd|fence[a-z_]*|dlmd|rgmanager|ccs_tool) #\1=/bin/true #' \
+	for u in $units hawser-start hawser-stop hawser-stop@ hawser-shutdown hawser-keep-cmand hawser-alertd; do
+		sed -E 's#^(Exec[A-Za-z]*)=[^ ]*/(hawser-[a-z-]*|ccsd|cman_tool|cmannotifyd|qdiskd|fence[a-z_]*|dlmd|rgmanager|ccs_tool) #\1=/bin/true #' \
 			"conf/systemd/$u.service" >"$tmp/$u.service"
 	done
 	sed 's#^ExecStart=.*#ExecStart=/bin/true#' console/hawser-console.service >"$tmp/hawser-console.service" || bad "no unit of the console"

@@ -214,9 +214,20 @@ static void add_seen(const struct dlm_space *sp, Hawser__DlmSpaceInfo *i)
 	}
 }
 
+#define MAX_CLIENT_PIDS 16
+
+/* They lie behind *i. */
+static void add_clients(const struct dlm *d, const struct dlm_space *sp, Hawser__DlmSpaceInfo *i)
+{
+	i->client_pids = (uint32_t *)(i + 1);
+	for (const struct dlm_client *c = d->clients; c && i->n_client_pids < MAX_CLIENT_PIDS; c = c->next)
+		if (c->sp == sp && (!i->n_client_pids || i->client_pids[i->n_client_pids - 1] != (uint32_t)c->pid))
+			i->client_pids[i->n_client_pids++] = (uint32_t)c->pid;
+}
+
 static Hawser__DlmSpaceInfo *space_info(struct dlm *d, const struct dlm_space *sp)
 {
-	Hawser__DlmSpaceInfo *i = malloc(sizeof(*i));
+	Hawser__DlmSpaceInfo *i = malloc(sizeof(*i) + MAX_CLIENT_PIDS * sizeof(uint32_t));
 	char buf[256];
 
 	if (!i)
@@ -250,6 +261,7 @@ static Hawser__DlmSpaceInfo *space_info(struct dlm *d, const struct dlm_space *s
 				   : !dlm_gate(d)                                                          ? "quorum"
 													   : "fencing");
 	}
+	add_clients(d, sp, i);
 	add_seen(sp, i);
 	add_silent(d, sp, i);
 	return i;
@@ -262,6 +274,7 @@ void dlm_show_info(struct dlm *d, Hawser__DlmAnswer *a)
 	a->quorate = dlm_gate(d);
 	a->ring = d->view_ring.seq;
 	a->now_ms = d->now_ms;
+	a->names_clients = true;
 	a->fence_known = d->fence && d->fence->complete && !d->fence->counting;
 	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
 		n++;

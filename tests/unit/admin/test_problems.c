@@ -28,6 +28,8 @@
 #define PAIR(pulse) "'quorum':null,'daemons':{'ccsd':'down','pulse':'up'},'pulse':" pulse
 #define TIE(winner) "'quorum':{'expected_votes':2},'outlook':{'tie_breaker':true,'tie_winner':" #winner "}"
 #define STRAY "'outlook':{'findings':[{'service':'service:web','node':'n2','why':'a','remedy':'b','file':'the unit c'}]}"
+#define STEP(verb, argument) "'actions':[{'verb':'" verb "','arguments':['" argument "']}]"
+#define WAITS(verb, argument) "'state_name':'stopped','waits_for':'x','remedy':'y'," STEP(verb, argument)
 #define AT_RISK "Quorum would not survive the loss of a node"
 
 static const char *const sound[] = {
@@ -55,16 +57,22 @@ static void merge(json_t *state, const char *text)
 	free(copy);
 }
 
-static json_t *judge(const char *change)
+static json_t *judge_both(const char *change, const char *second)
 {
 	json_t *state = json_object(), *result;
 
 	for (size_t i = 0; i < sizeof(sound) / sizeof(sound[0]); i++)
 		merge(state, sound[i]);
 	merge(state, change);
+	merge(state, second);
 	result = problems_judge(state);
 	json_decref(state);
 	return result;
+}
+
+static json_t *judge(const char *change)
+{
+	return judge_both(change, "{}");
 }
 
 static void each_state_has_its_problems(void **state)
@@ -90,6 +98,8 @@ static void each_state_has_its_problems(void **state)
 		{ "{'members':[{'name':'n1','member':true,'votes':2,'config_version':1}," MEMBER(2, true) "," MEMBER(3,
 			  true) "]}",
 			"The nodes run different versions of cluster.conf" },
+		{ "{'alerts':{'missing':true,'failing':[{'name':'a','error':'b'}]}}",
+			"n1 sends no alerts|Alerts do not reach a" },
 		{ "{'unsent':[2]}", "An edit of cluster.conf on n2 was not sent" },
 		{ "{" N3_AWAY "}", "n3 is offline|" AT_RISK },
 		{ "{" N3_AWAY ",'quorum':{'device_votes':1}}", "n3 is offline" },
@@ -165,7 +175,8 @@ static void a_dangerous_remedy_has_its_warning(void **state)
 static void a_remedy_has_all_its_steps(void **state)
 {
 	static const char *const rows[][2] = {
-		{ "{" SERVICE("'state_name':'failed','remedy':'clusvcadm -d service:web'") "}", "after that, clusvcadm -e web" },
+		{ "{" SERVICE("'state_name':'failed','remedy':'clusvcadm -d service:web'," STEP("disable", "web")) "}",
+			"after that, clusvcadm -e web" },
 		{ "{" SERVICE("'state_name':'stopped','frozen':true") "}", "clusvcadm -U web; clusvcadm -e web" },
 		{ "{'cluster':{'maintenance':'on; x','services':[{'name':'service:web','state_name':'stopped'}]}}",
 			"maintenance off; clusvcadm -e web" },
@@ -215,10 +226,61 @@ static void a_freeze_is_not_dated_by_the_start(void **state)
 	json_decref(result);
 }
 
+static void one_cause_is_one_problem(void **state)
+{
+	static const char *const rows[][3] = {
+		{ "{" N3_AWAY "," VICTIM "}", "{" SERVICE(WAITS("confirm-off", "n3")) "}",
+			"fault[node-unfenced service-down quorum-at-risk]" },
+		{ "{" N3_AWAY "," FENCED(true, 100) "}",
+			"{" SERVICE("'state_name':'started'},{'name':'replica:web@3','state_name':'stopped','waits_for':'x',"
+				    "'instance':{'node':'n3'},'replica':{'of':'service:web'}") "}",
+			"warning[node-fenced service-down replica-out-of-sync quorum-at-risk]" },
+		{ "{" N3_AWAY "}", "{" SERVICE("'state_name':'stopped','owner':'none','last_owner':'n3'") "}",
+			"fault[service-down]warning[node-offline quorum-at-risk]" },
+		{ "{}", "{" SERVICE(WAITS("disable", "db") "},{'name':'db','state_name':'failed'") "}",
+			"fault[service-failed service-down]" },
+		{ "{}", "{" SERVICE(WAITS("enable", "db") "},{'name':'db'," WAITS("enable", "service:web")) "}",
+			"fault[service-down]fault[service-down]" },
+		{ "{}", "{" METHODS("'failed'") "}", "warning[fence-method cannot-fence]" },
+		{ "{}", "{'quorum':null,'daemons':{'fenced':'down'}}", "fault[daemon-down daemon-down]" },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		json_t *result = judge_both(rows[i][0], rows[i][1]), *groups = problems_by_cause(GET(result, "problems"));
+		struct clu_buf kinds = CLU_BUF_INIT;
+		const json_t *group, *f;
+
+		EACH(group, groups) {
+			clu_buf_str(&kinds, problems_worst(group));
+			EACH(f, group)
+				clu_buf_printf(&kinds, "%s%s", f_at ? " " : "[", text_of(f, "kind"));
+			clu_buf_str(&kinds, "]");
+		}
+		assert_string_equal(clu_buf_text(&kinds), rows[i][2]);
+		clu_buf_free(&kinds);
+		json_decref(groups);
+		json_decref(result);
+	}
+}
+
+static void only_a_silent_victim_may_be_confirmed_off(void **state)
+{
+	for (int runs = 0; runs < 2; runs++) {
+		json_t *result = judge_both("{" N3_AWAY "," VICTIM "}", runs ? "{'outsiders':[{'name':'n3'}]}" : "{}");
+		const json_t *f = problems_find(GET(result, "problems"), "kind", "node-unfenced");
+
+		assert_int_equal(clu_finding_verb(f), runs ? CLU_DO_EDIT_FENCING : CLU_DO_CONFIRM_OFF);
+		assert_string_equal(clu_finding_argument(f), "n3");
+		json_decref(result);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_state_has_its_problems),
+		cmocka_unit_test(one_cause_is_one_problem),
+		cmocka_unit_test(only_a_silent_victim_may_be_confirmed_off),
 		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
 		cmocka_unit_test(a_freeze_is_not_dated_by_the_start),
 		cmocka_unit_test(a_remedy_has_all_its_steps),

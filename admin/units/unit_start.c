@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Steps of a node's start; see "Start" and "Units of other packages" in hawser(7). */
+#include "config.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+
+#include "admin_json.h"
+#include "clu_path.h"
+#include "unit_steps.h"
+
+#define KERNEL_TOOL "/usr/sbin/dlm_tool"
+#define LVM_PREFIX "lvm_" /* of the lock space of a volume group */
+#define LOCK_SPACE_S 120
+#define GROUPS_S 30
+#define PEER_POLL_MS 300
+
+static bool is_alone_in_pair(void)
+{
+	json_t *status = json_loads(unit_output(UNIT_ASK_S, WORDS("cman_tool", "status", "--json"), NULL), 0, NULL);
+	bool alone = is_set(status, "two_node") && number_of(status, "nodes") == 1;
+
+	json_decref(status);
+	return alone;
+}
+
+/*
+ * With two_node, a node has quorum some seconds before corosync's links are up. An rgmanager that starts then forms a group of
+ * its own. The peer takes that for a split, and the node must stop all its services, also frozen ones.
+ */
+bool unit_await_peer(unsigned seconds)
+{
+	for (uint64_t until_ms = unit_now_ms() + seconds * 1000ull; unit_now_ms() < until_ms && is_alone_in_pair();)
+		unit_sleep(PEER_POLL_MS);
+	return true;
+}
+
+/* Queues the start of those that are enabled, or that were stopped with our unit. Wants= would also start a disabled one. */
+bool unit_start_clients(const char *const *units)
+{
+	/* One that has started before dlmd has the wrong library, and its groups are not started. */
+	bool early = !strcmp(*units, "lvmlockd.service") && unit_is_active(*units) && !unit_has_line(unit_lvm_locks(), "VG ");
+	bool ok = true;
+
+	for (; *units; units++) {
+		const char *mark = unit_run_path("stopped/%s", *units);
+
+		if (access(mark, F_OK) && !unit_is_active(*units) && !unit_file_is(*units, "enabled"))
+			continue;
+		/* "fail": a stop that is queued already stays. */
+		if (SYSTEMCTL("--no-block", "--job-mode=fail", early ? "restart" : "start", *units))
+			(void)unlink(mark);
+		else
+			ok = false;
+	}
+	return ok;
+}
+
+bool unit_admit_dlm(void)
+{
+	if (!unit_is_active("cman.service") || unit_is_active("fenced.service"))
+		return true;
+	puts("dlm_controld needs this node in the fence domain, and fenced does not run: systemctl start hawser.target");
+	return false;
+}
+
+/* Returns when dlmd can run a lock space: each other node is then a member, or fenced. Until then, it may use locks unseen. */
+static bool await_other_nodes(void)
+{
+	if (!strcmp(unit_output(UNIT_ASK_S, WORDS("lvmconfig", "--typeconfig", "full", "global/use_lvmlockd"), NULL),
+		    "use_lvmlockd=0"))
+		return true;
+	while (!unit_run(UNIT_OWN_LIMIT, WORDS("dlm_tool", "joinleave", "hawser_start"))) {
+		if (!unit_is_active("dlmd.service"))
+			return false;
+		unit_sleep(1000);
+	}
+	return true;
+}
+
+enum lock_manager {
+	NOT_KNOWN,
+	KERNEL,
+	DLMD,
+};
+
+/* The lock managers know nothing of each other, so all nodes must choose the same one. */
+static enum lock_manager choose_lock_manager(void)
+{
+	const Hawser__DlmAnswer *a = await_other_nodes() ? unit_lock_spaces() : NULL;
+	bool listed = false;
+
+	/* dlm_controld has a process group for each lock space. */
+	if (a && unit_has_line(unit_output(GROUPS_S, WORDS("corosync-cpgtool"), &listed), "dlm:ls:" LVM_PREFIX))
+		return KERNEL;
+	if (!listed)
+		return NOT_KNOWN;
+	for (size_t i = 0; i < a->n_spaces; i++)
+		if (unit_begins(a->spaces[i]->name, LVM_PREFIX))
+			return DLMD;
+	return unit_is_active("dlm.service") || unit_file_is("dlm.service", "enabled") ? KERNEL : DLMD;
+}
+
+static bool adopts_locks(void)
+{
+	return !fnmatch("*@(--adopt|-A)?([ =])1*", unit_property("lvmlockd.service", "ExecStart"), FNM_EXTMATCH);
+}
+
+static bool is_inactive(const char *group)
+{
+	bool listed;
+
+	EACH_WORD(name, unit_output(UNIT_ASK_S, WORDS("dmsetup", "info", "-c", "--noheadings", "-o", "vg_name"), &listed), "\n") {
+		if (strcmp(name, group) != 0)
+			continue;
+		printf("lvmlockd has died while volumes of %s are active: deactivate them on this node (clusvcadm --drain NODE), "
+		       "and run systemctl start lvmlockd\n", group);
+		return false;
+	}
+	if (!listed)
+		printf("volumes of %s may be active: see why \"dmsetup info\" fails\n", group);
+	return listed;
+}
+
+/* The kernel keeps the lock spaces of a killed lvmlockd, and a new one cannot join them. Their locks protect active volumes. */
+static bool leave_stale_spaces(void)
+{
+	const char *tool = access(KERNEL_TOOL ".distrib", X_OK) ? KERNEL_TOOL : KERNEL_TOOL ".distrib";
+
+	EACH_WORD(space, unit_folder("/sys/kernel/dlm"), "\n") {
+		if (!unit_begins(space, LVM_PREFIX))
+			continue;
+		if (!unit_is_active("cman.service") || unit_run(UNIT_ASK_S, WORDS("pidof", "-q", "lvmlockd")) || adopts_locks())
+			return true;
+		if (!is_inactive(space + strlen(LVM_PREFIX)) || !unit_run(LOCK_SPACE_S, WORDS(tool, "leave", space)))
+			return false;
+	}
+	return true;
+}
+
+static bool link_configuration(void)
+{
+	const char *path = unit_run_path("lvmlockd.config");
+	int r = clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
+
+	if (!r && symlink("config", path))
+		r = -errno;
+	if (r)
+		printf("%s cannot be made: %s\n", path, strerror(-r));
+	return !r;
+}
+
+static bool may_start_without_dlmd(void)
+{
+	if (!unit_is_active("cman.service") || !unit_is_active("dlm.service") || unit_file_is("dlmd.service", "masked"))
+		return true;
+	puts("only dlmd can tell which lock manager the other nodes use, and it does not run: systemctl start dlmd");
+	return false;
+}
+
+/* The drop-in of lvmlockd.service names these two files, and does without them. */
+bool unit_prepare_lvmlockd(void)
+{
+	if (!leave_stale_spaces())
+		return false;
+	(void)unlink(unit_run_path("lvmlockd.env"));
+	(void)unlink(unit_run_path("lvmlockd.config"));
+	/* The site's own drop-in has chosen dlmd. systemd keeps one of two mounts on a folder, so ours must be the same. */
+	if (strstr(unit_property("lvmlockd.service", "BindReadOnlyPaths"), unit_run_path("config:")))
+		return link_configuration();
+	if (!unit_is_active("dlmd.service"))
+		return may_start_without_dlmd();
+	switch (choose_lock_manager()) {
+	case DLMD:
+		puts("lvmlockd takes its locks from dlmd");
+		return link_configuration() &&
+		       unit_write(unit_run_path("lvmlockd.env"), "LD_LIBRARY_PATH=" HAWSER_PKGLIB_DIR "\n");
+	case KERNEL:
+		puts("lvmlockd takes its locks from the kernel's lock manager, which needs dlm.service");
+		return true;
+	case NOT_KNOWN:
+		break;
+	}
+	puts("dlmd or corosync does not tell which lock manager the other nodes use: see clustat --problems");
+	return false;
+}
+
+/* A restart of lvmlockd or a refused stop may have left the lock spaces, while lvmlocks.service stays active. */
+bool unit_start_lock_spaces(void)
+{
+	if (!unit_is_active("cman.service") || !unit_is_active("lvmlocks.service") ||
+		unit_run(LOCK_SPACE_S, WORDS("lvm", "vgchange", "--lock-start", "--lock-opt", "auto")))
+		return true;
+	puts("the shared volume groups are not started: systemctl restart lvmlocks");
+	return false;
+}

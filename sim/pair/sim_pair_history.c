@@ -260,7 +260,8 @@ static const char *network_history(uint64_t seed, bool trace)
 	h.w.cut[1] = seed & 4;
 	sim_pair_trace(&h.w, 0, "networks", h.w.cut[1] ? "one heartbeat channel" : "two heartbeat channels");
 	for (unsigned n = 0; n < 2; n++) {
-		h.w.r[n].tracks = (struct clu_tracks){ .at[0] = { .spec.required = seed & 32, .known = true }, .n = seed >> 4 & 1 };
+		h.w.r[n].tracks.at[0] = (struct clu_track){ .spec.required = seed & 32, .known = true };
+		h.w.r[n].tracks.n = seed >> 4 & 1;
 		sim_pair_start(&h.w, n);
 		(void)pass(&h, chance(&h, SIM_PAIR_DEADTIME_MS));
 	}

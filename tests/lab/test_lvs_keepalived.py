@@ -64,10 +64,12 @@ def stop(site, manager, router):
 @pytest.mark.parametrize("manager", ("keepalived", "pulse"))
 def test_same_faults_give_the_same_holder_and_notifications(tmp_path, manager):
     def seen():
-        return [((tmp_path / r / "state").read_text(), "10.50.0.100/" in site.run(r, "ip", "addr").stdout) for r in ROUTERS]
+        return [((tmp_path / r / "state").read_text(), "10.50.0.100/" in site.run(r, "ip", "addr").stdout)
+                for r in ROUTERS]
 
     def expect(*states):
-        wanted = [(f"INSTANCE web {state} {priority}\n", state == "MASTER") for state, priority in zip(states, (150, 100))]
+        wanted = [(f"INSTANCE web {state} {priority}\n", state == "MASTER")
+                  for state, priority in zip(states, (150, 100))]
         wait_for(lambda: seen() == wanted, lambda: str(seen()), timeout=60)
 
     with lab_lvs_net.site(tmp_path) as site:

@@ -176,7 +176,8 @@ def test_forward_chain_that_drops_all_is_reported_until_its_remedy(site):
 
     start(site, block(4, 100, ""))
     assert answers(site) == BOTH and not blocked()
-    site.run("r1", "nft", "add table inet wall; add chain inet wall rules { type filter hook forward priority 0; policy drop; }")
+    site.run("r1", "nft", "add table inet wall;"
+             "add chain inet wall rules { type filter hook forward priority 0; policy drop; }")
     try:
         wait_for(blocked, "the report", timeout=90)
         remedy = "ct status dnat" if DIRECTOR == "nft" else "ip saddr 10.60.0.0/24"

@@ -94,8 +94,8 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 	if (d->what == PULSE_DEVICE_HEARTBEAT) {
 		pulse_on_heartbeat(p, d);
 	} else if (d->what == PULSE_DEVICE_LINKS && (enum pulse_health)d->result != p->links) {
-		clu_out_note(p->out, CLU_WARNING, "pulse.links", "links", pulse_health_names[p->links], pulse_health_names[d->result],
-			link_events[d->result], NULL);
+		clu_out_note(p->out, CLU_WARNING, "pulse.links", "links", pulse_health_names[p->links],
+			pulse_health_names[d->result], link_events[d->result], NULL);
 		p->links = (enum pulse_health)d->result;
 		/* What was not heard without a link says nothing of the partner. */
 		if (!p->partner_alive)

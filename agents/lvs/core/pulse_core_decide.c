@@ -178,7 +178,8 @@ static const char *why_yield(struct pulse *p)
 	bool standing_by = pulse_partner_is(p, PULSE_STANDBY) && !is_partner_barred(p);
 	bool fitter = standing_by && compare_with_partner(p) < 0;
 
-	if (!fitter && !(standing_by && p->partner.wants_failback && pulse_own_health(p) != PULSE_UNABLE && !outranks_partner(p))) {
+	if (!fitter &&
+		!(standing_by && p->partner.wants_failback && pulse_own_health(p) != PULSE_UNABLE && !outranks_partner(p))) {
 		p->yield_ms = 0;
 		return NULL;
 	}

@@ -31,8 +31,8 @@ void pulse_dump(const void *core, struct clu_buf *ret)
 	char when[32];
 	struct tm tm;
 
-	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", pulse_state_names[p->state],
-		shown_health(pulse_own_health(p), *warning || *p->needs_restart));
+	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup",
+		pulse_state_names[p->state], shown_health(pulse_own_health(p), *warning || *p->needs_restart));
 	if (pulse_has_failed(p))
 		clu_buf_printf(ret, "failure: %s\n", p->failure);
 	else if (pulse_lacks_file(p))

@@ -15,7 +15,6 @@
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 
-
 struct lvsd_timer {
 	struct lvsd *owner;
 	void (*fire)(struct lvsd *l);

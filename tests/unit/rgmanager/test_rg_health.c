@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#include "rg_answer.h"
+#include "rg_place.h"
 #include "rg_world.h"
 
 #define IN(domain, version, check)                                                                                    \
@@ -350,9 +352,22 @@ static void link_that_all_nodes_lose_and_regain_moves_nothing(void **state)
 	w_free(w);
 }
 
+static void owner_without_link_tries_a_node_with_a_finding_once(void **state)
+{
+	struct rg_obstacle obstacles[] = { { 1, RG_TRACKED, RG_IMPAIRED, 1, "" }, { 2, RG_CANNOT_START, RG_UNABLE, 0, "" } };
+	const struct rg_svc s = { .owner = 1, .obstacles = obstacles, .n_obstacles = 2 };
+
+	assert_non_null(rg_move_obstacle(&s, 2));
+	obstacles[0].ability = RG_UNABLE;
+	assert_null(rg_move_obstacle(&s, 2));
+	obstacles[1].kind = RG_START_HAS_FAILED;
+	assert_non_null(rg_move_obstacle(&s, 2));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(owner_without_link_tries_a_node_with_a_finding_once),
 		cmocka_unit_test(service_goes_where_the_fewest_tracks_fail),
 		cmocka_unit_test(link_that_all_nodes_lose_and_regain_moves_nothing),
 		cmocka_unit_test(three_failures_move_it_and_three_successes_bring_it_back),

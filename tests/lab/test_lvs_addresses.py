@@ -188,3 +188,12 @@ def test_pulse_reloads_its_commands_and_names_a_change_that_needs_a_restart(site
     says(site, "r1", "the change of heartbeat_port is not in force")
     site.pulses[0].terminate()
     wait_for((site.folder / "ended").exists, "the new exit_cmd")
+
+
+def test_server_that_a_script_starts_survives_its_own_output(site):
+    server = f"(sleep 1; echo ready; touch {site.folder}/%s) &"
+    site.conf.write_text(PAIR + FLOATING + f'shell_commands = 1\nactive_cmd = "{server % "notified"}"\n'
+                         f'track proxy {{\nprogram = "{server % "tracked"}"\n}}\n')
+    site.start_pulse("r1")
+    for name in ("tracked", "notified"):
+        wait_for((site.folder / name).exists, name)

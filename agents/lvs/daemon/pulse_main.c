@@ -116,6 +116,7 @@ static int run(struct pulse_net_setup *s, bool foreground, bool verbose)
 {
 	const struct clu_daemon daemon = {
 		.ops = &pulse_ops,
+		.want = CLU_WANT_OUTPUT,
 		.opt_ctx = s,
 		.core_new = core_new,
 		.core_free = free,

@@ -597,7 +597,7 @@ struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const str
 		n->own = *own;
 		n->partner = *partner;
 	}
-	n->tracks = pulse_tracks_new(loop, tell_findings, n);
+	n->tracks = pulse_tracks_new(loop, n->in_cluster ? "lvsd" : "pulse", tell_findings, n);
 	if (!n->tracks) {
 		free(n);
 		return NULL;

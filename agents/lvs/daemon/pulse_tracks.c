@@ -19,6 +19,7 @@ struct pulse_tracks {
 	struct clu_children *children;
 	struct hwip *hwip;
 	struct clu_tracks all;
+	const char *log;
 	uint64_t n_runs;
 };
 
@@ -28,6 +29,17 @@ static void log_change(const struct clu_track *t)
 		clu_log(CLU_WARNING, "%s fails: %s", t->spec.name, t->why);
 	else
 		clu_log(CLU_NOTICE, "%s succeeds again", t->spec.name);
+}
+
+/* Many scripts start the server that they miss. */
+static void keep_output(struct pulse_tracks *p)
+{
+	int r = clu_children_keep_output(p->children, p->log);
+
+	if (r < 0)
+		clu_log(CLU_ERR, "hawser-output cannot be run (%s): a server that a track starts ends at its first output;"
+				 " install hawser anew",
+			strerror(-r));
 }
 
 static void check(struct pulse_tracks *p, struct clu_track *t)
@@ -41,6 +53,8 @@ static void check(struct pulse_tracks *p, struct clu_track *t)
 		struct clu_track_env env;
 		struct clu_run run = clu_track_run(t, ++p->n_runs, NULL, &env);
 
+		if (p->n_runs == 1)
+			keep_output(p);
 		clu_children_run(p->children, &run);
 	}
 }
@@ -92,12 +106,12 @@ void pulse_tracks_configure(struct pulse_tracks *p, const struct lvs_conf *conf)
 	clu_tracks_configure(&p->all, specs, n);
 }
 
-struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop, void (*changed)(void *ctx), void *ctx)
+struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop, const char *log, void (*changed)(void *ctx), void *ctx)
 {
 	struct pulse_tracks *p = calloc(1, sizeof(*p));
 
 	if (p)
-		*p = (struct pulse_tracks){ .loop = loop, .changed = changed, .ctx = ctx };
+		*p = (struct pulse_tracks){ .loop = loop, .log = log, .changed = changed, .ctx = ctx };
 	if (p && hwip_open(&p->hwip, NULL, 0) == 0 && (p->children = clu_children_new(loop, on_end, p)))
 		return p;
 	pulse_tracks_free(p);

@@ -3,7 +3,7 @@
 # its peer, DRBD suspends writes until drbd-fence-peer has had the standby taken out of the record.
 #
 # The folder $run exists between start and stop. Its file "service" exists from promote to demote, for the handler.
-# Its file "met" says that DRBD has compared the two copies since the start.
+# Its file "met" says that DRBD has compared the two copies since the start. Its file "disk" caches read_disk.
 # shellcheck shell=sh disable=SC2154
 
 # shellcheck source=agents/resource/agent_replica.sh
@@ -12,19 +12,39 @@ resource=$OCF_RESKEY_resource
 
 replica_prepare()
 {
+	OCF_RESKEY_name='' identify "drbd-disk-$OCF_RESKEY_RGMANAGER_service"
+	known_disk=${HAWSER_STATE_DIR:-/var/lib/hawser}/$id
 	OCF_RESKEY_name='' identify "drbd-replica-$resource"
 }
 
+is_version_9()
+{
+	[ -e /proc/drbd ] && read -r _ version _ </proc/drbd && [ "${version%%.*}" = 9 ]
+}
+
+# DRBD 9 lists each peer in a block that begins with "  NAME node-id:". This leaves out those that are diskless on purpose.
+without_tie_breakers()
+{
+	awk 'function flush() { if (block !~ /peer-client:yes/) printf "%s", block; block = "" }
+		/^ +[^ ]+ node-id:/ { flush(); $1 = "peer:" $1 }
+		{ block = block $0 "\n" }
+		END { flush() }'
+}
+
 # Sets $role, $peer_role, $connection, $disk and $peer_disk; $role is empty if the resource is down. Of several volumes, one that
-# is not UpToDate counts. DRBD 8.4 lists no connection while it is StandAlone.
+# is not UpToDate counts. DRBD 8.4 lists no connection while it is StandAlone. $link is drbdadm's name for that connection.
 read_state()
 {
-	role='' peer_role='' connection=StandAlone disk='' peer_disk='' frozen='' volumes=''
-	for word in $(drbdsetup status "$resource" --verbose 2>/dev/null); do
+	role='' peer_role='' connection=StandAlone disk='' peer_disk='' frozen='' volumes='' link=$resource quorate=1
+	words=$(drbdsetup status "$resource" --verbose 2>/dev/null)
+	! is_version_9 || words=$(printf '%s\n' "$words" | without_tie_breakers)
+	for word in $words; do
 		case $word in
 		role:*) [ -z "$role" ] && role=${word#*:} || peer_role=${word#*:} ;;
 		suspended:*fencing*) frozen=1 ;;
+		quorum:no) quorate= ;;
 		minor:*) volumes="$volumes ${word#*:}" ;;
+		peer:*) link=$resource:${word#*:} ;;
 		connection:*) connection=${word#*:} ;;
 		disk:*) [ "${disk:-UpToDate}" != UpToDate ] || disk=${word#*:} ;;
 		peer-disk:*) [ "${peer_disk:-UpToDate}" != UpToDate ] || peer_disk=${word#*:} ;;
@@ -37,11 +57,42 @@ has_data()
 	among "${disk:-none}" 'UpToDate Consistent Outdated'
 }
 
+# A resynchronisation has lost its source. New metadata has the generation 4.
+is_partial()
+{
+	[ "$role/$disk" = Secondary/Inconsistent ] && [ "$connection" != Connected ] &&
+		generations=$(drbdadm get-gi "$resource" 2>/dev/null) && ! printf '%s\n' "$generations" | grep -q '^0*4:'
+}
+
+# Sets $disk_id to the number that create-md has given to the first volume's disk. --force only reads beside the kernel.
+read_disk()
+{
+	{ read -r disk_id <"$run/disk"; } 2>/dev/null && return
+	disk_id=$(drbdadm -d dump-md "$resource" 2>/dev/null | sed -n '1s/^[^ ]*drbdmeta \(.*\) dump-md.*/\1 read-dev-uuid/p' |
+		xargs -r drbdmeta --force 2>/dev/null | grep -xE '[0-9A-F]{16}') || return
+	[ ! -d "$run" ] || echo "$disk_id" >"$run/disk"
+}
+
+# A mirror that was made anew by hand is UpToDate too. So a disk counts only after it has followed a primary, or has been one.
+accept_disk()
+{
+	read_disk && [ "$disk_id" != "$(cat "$known_disk" 2>/dev/null)" ] || return 0
+	echo "$disk_id" >"$known_disk.new" && sync "$known_disk.new" && mv "$known_disk.new" "$known_disk" ||
+		say warning "$known_disk cannot be written, so $resource may need --accept-loss after a restart: make room there"
+}
+
+is_another_disk()
+{
+	[ -s "$known_disk" ] || accept_disk
+	[ -s "$known_disk" ] && read_disk && read -r accepted <"$known_disk" && [ "$disk_id" != "$accepted" ]
+}
+
 # Sets $unsafe to a line for each setting, in the files or in the kernel, with which a failover could lose a write.
 read_unsafe()
 {
+	is_version_9 && section=net || section=disk
 	unsafe=$({ drbdadm dump all && echo KERNEL && drbdsetup show "$resource"; } 2>/dev/null |
-		awk -v handler="${0%/resource/*}/drbd-fence-peer" -f "${0%/*}/../drbd_settings.awk")
+		awk -v handler="${0%/resource/*}/drbd-fence-peer" -v fencing_in=$section -f "${0%/*}/../drbd_settings.awk")
 }
 
 standby_is_current()
@@ -68,7 +119,9 @@ validate_all()
 
 bring_up()
 {
-	said=$(drbdadm adjust "$resource" 2>&1 </dev/null)
+	rm -f "$run/disk"
+	read_state
+	said=$(attach adjust 2>&1)
 	said=$(printf %.300s "$said" | tr -s '\n' ' ')
 	read_state
 }
@@ -104,6 +157,7 @@ replica_status()
 	[ -d "$run" ] && [ -n "$role" ] || fail "$OCF_NOT_RUNNING" "$resource is not started on this node"
 	[ "$OCF_RESKEY_RGMANAGER_role" = primary ] || return 0
 	[ "$role" = Primary ] || fail "$OCF_NOT_RUNNING" "$resource is $role on this node"
+	[ -n "$quorate" ] || fail "$OCF_ERR_GENERIC" "$resource has lost DRBD's own quorum: see drbdadm status"
 	among "$disk" 'UpToDate Inconsistent' || fail "$OCF_ERR_GENERIC" "the disk of $resource is $disk: see dmesg"
 }
 
@@ -114,21 +168,30 @@ replica_position()
 	[ -n "$role" ] && ! among "$disk" 'Attaching Negotiating' || fail "$OCF_ERR_GENERIC" "$resource is not up"
 	[ -z "$frozen" ] || [ -n "$standbys" ] || fail "$OCF_ERR_GENERIC" "writes to $resource are suspended, and are resumed now"
 	[ "$peer_disk" != UpToDate ] || : >"$run/met"
-	if ! has_data; then
+	has_data || rm -f "$run/disk"
+	if is_partial; then
+		printf 'copy: - 0\nrestored: yes\n'
+		echo "warning: $resource is only partly synchronised: bring its peer back; --accept-loss would serve a damaged file system"
+	elif ! has_data; then
 		echo "copy: empty"
 	elif [ "$role/$peer_role" = Secondary/Primary ] && [ -n "$unsafe" ]; then
 		echo "copy: unsafe"
 	else
 		echo "copy: - 0"
+		! is_another_disk || echo "restored: yes"
 	fi
 	[ "$role" != Primary ] || echo "role: primary"
 	! standby_is_current || echo "standby: $peers 0"
 	[ -z "$unsafe" ] || printf '%s\n' "$unsafe" | sed 's/^/warning: /'
-	[ "$role/$connection" != Primary/StandAlone ] || echo "warning: $resource does not listen for its peer: run drbdadm connect $resource"
-	[ "$disk" != Inconsistent ] || [ "$connection" = Connected ] ||
-		echo "warning: $resource is only partly synchronised, so no command of the cluster promotes it: bring its peer back"
-	! grep -qs '^version: 9' /proc/drbd ||
-		echo 'warning: DRBD 9 is not tested with replication=: use it with "auto-promote no;" and without a diskless node, or use 8.4'
+	[ "$role/$connection" != Primary/StandAlone ] || echo "warning: $resource does not listen for its peer: run drbdadm connect $link"
+	! is_version_9 || warn_of_version_9
+}
+
+warn_of_version_9()
+{
+	drbdsetup show "$resource" | grep -q 'auto-promote[[:space:]]*no;' ||
+		echo "warning: a program that opens $resource on a standby can block a promotion: set \"auto-promote no;\" in options {}"
+	echo "warning: replication= has not been tested with the kernel module of DRBD 9: test a failover yourself, or use 8.4"
 }
 
 # After a restart of both nodes, DRBD compares the copies only when they meet.
@@ -146,19 +209,21 @@ await_standby()
 replica_promote()
 {
 	echo "$OCF_RESKEY_RGMANAGER_service" >"$run/service" || fail "$OCF_ERR_GENERIC" "$resource is not started on this node"
+	accept_disk
 	read_state
 	[ "$role" != Primary ] || return 0
 	await_standby
-	has_data || fail "$OCF_ERR_GENERIC" "the disk of $resource is ${disk:-not up}: choose the other node as the primary"
 	force=
 	[ "$OCF_RESKEY_RGMANAGER_accept_loss" != 1 ] || force=--force
+	has_data || { [ -n "$force" ] && is_partial; } ||
+		fail "$OCF_ERR_GENERIC" "the disk of $resource is ${disk:-not up}: choose the other node as the primary"
 	[ -z "$standbys" ] || [ "${peer_disk:-DUnknown}" != DUnknown ] || [ -e "$run/met" ] || fail "$OCF_ERR_GENERIC" \
 		"$resource has not met its peer since its start, and may be old: repair the link, or disable the replica on $standbys"
 	# The old primary is fenced, and DRBD would notice that only at its next ping.
-	[ "$peer_role" != Primary ] || [ -n "$standbys" ] || drbdadm disconnect --force "$resource"
-	said=$(drbdadm primary $force "$resource" 2>&1)
+	[ "$peer_role" != Primary ] || [ -n "$standbys" ] || drbdadm disconnect --force "$link"
+	keep_trying ask_primary $force
 	read_state
-	[ "$connection" != StandAlone ] || drbdadm connect "$resource"
+	[ "$connection" != StandAlone ] || drbdadm connect "$link"
 	[ "$role" = Primary ] ||
 		fail "$OCF_ERR_GENERIC" "$resource cannot be promoted with a disk that is $disk: $(printf %.300s "$said" | tr '\n' ' ')"
 }
@@ -180,6 +245,7 @@ replica_follow()
 		fail "$OCF_ERR_GENERIC" "$resource has no disk here: run drbdadm create-md $resource if the disk is new, then drbdadm adjust $resource"
 	[ "$connection" != StandAlone ] || fail "$OCF_ERR_GENERIC" \
 		"$resource is disconnected: run drbdadm connect $resource; after a split brain (see dmesg), --discard-my-data gives up this copy"
+	[ "$peer_role" != Primary ] || accept_disk
 }
 
 # drbdadm does not run the handler while any of its files has an error. So this resumes writes too.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Prints each setting of a DRBD resource with which a failover can lose an acknowledged write.
 # Input: "drbdadm dump all", a line KERNEL, "drbdsetup show RESOURCE". The variable handler is the path of drbd-fence-peer.
+# fencing_in is the section that has the setting "fencing" in this version of DRBD.
 
 function need(name, safe, fallback, section,    value) {
 	value = (0, name) in set ? set[0, name] : fallback
@@ -37,7 +38,7 @@ END {
 		exit
 	}
 	need("protocol", "C", "C", "net")
-	need("fencing", "resource-and-stonith", "dont-care", "disk")
+	need("fencing", "resource-and-stonith", "dont-care", fencing_in)
 	if (set[0, "fence-peer"] != handler)
 		print place ": Hawser is not the fence-peer handler: set \"fence-peer " handler ";\" in handlers {}"
 	need("allow-two-primaries", "no", "no", "net")

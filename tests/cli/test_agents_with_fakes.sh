@@ -95,7 +95,7 @@ expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 sed "s|/proc/drbd|$tmp/drbd|; s|/sys/block|$tmp/block|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
 fake bin/drbdadm <<'END'
 [ ! -e "$tmp/unconfigured" ] || exit 1
-[ $1 != secondary ] || ! rm "$tmp/open" 2>/dev/null || exit 11
+[ $1 != secondary ] && [ $1 != primary ] || ! rm "$tmp/open" 2>/dev/null || exit 11
 [ ! -e "$tmp/ignore" ] || [ $1 = role ] || [ $1 = dstate ] || exit 0
 case $1 in
 role) cat $state 2>/dev/null ;;
@@ -119,7 +119,8 @@ rm "$tmp/refuse"
 expect 0 "" "$@" stop
 expect 7 "r0 is Secondary" "$@" monitor
 sed -i '/ role /d; / dstate /d; / sh-minor /d' "$tmp/calls"
-called "drbdadm up r0
+called "drbdadm check-resize r0
+drbdadm up r0
 drbdadm primary r0
 drbdadm secondary r0
 drbdadm secondary r0"
@@ -133,6 +134,10 @@ rm "$tmp/ignore"
 : >"$tmp/open"
 expect 0 "" "$@" stop
 expect 7 "r0 is Secondary" "$@" status
+# The peer still counts as primary during the first promotion.
+: >"$tmp/open"
+expect 0 "" "$@" start
+expect 0 "" "$@" stop
 # A copy without its peer is promoted only if it has been current since it came up.
 fake bin/drbdsetup <<'END'
 echo "  size:1024 read:8 written:$(cat "$tmp/written") al-writes:1"
@@ -215,6 +220,66 @@ expect 1 "allow-two-primaries is yes" own='allow-two-primaries;' "$@"
 expect 1 "not the fence-peer handler" own='fence-peer /bin/true;' "$@"
 expect 1 "run drbdadm adjust r0" kernel=resource-only "$@"
 expect 1 "n2 is Inconsistent" first=Inconsistent "$@"
+: >"$tmp/calls"
+
+# The kernel's state is a file.
+sed -i "s|/proc/drbd|$tmp/drbd|g" "$tmp/resource/drbd_replica.sh"
+mv "$tmp/bin/drbdadm" "$tmp/bin/dump"
+fake bin/drbdadm <<'END'
+case $* in
+dump*) dump ;;
+get-gi*) echo "${generation:-7A52C3D1E0F49B86}:0:0:0" ;;
+-d*) echo drbdmeta 0 v08 /dev/sdb internal dump-md ;;
+primary*) sed -i '1s/Secondary/Primary/' "$tmp/kernel" ;;
+esac
+END
+fake bin/drbdsetup <<'END'
+[ $1 = status ] && cat "$tmp/kernel" || echo "$options"
+END
+fake bin/drbdmeta <<'END'
+echo "${uuid:-00000000000000A1}"
+END
+# prints [!] PATTERN: of the last command's output.
+prints()
+{
+	if [ "$1" = ! ]; then ! grep -q "$2" "$tmp/out"; else grep -q "$1" "$tmp/out"; fi ||
+		{ echo "FAILED: prints $*: $(cat "$tmp/out")"; status=1; }
+}
+set -- HAWSER_RESOURCE_RUN="$tmp/copy" HAWSER_STATE_DIR="$tmp" OCF_RESKEY_RGMANAGER_replication=sync OCF_RESKEY_resource=r0 \
+	OCF_RESKEY_RGMANAGER_service=files OCF_RESKEY_RGMANAGER_nodes=n2 "$tmp/resource/hawser/drbd"
+mkdir -p "$tmp/copy/drbd-replica-r0"
+# Only an operator promotes a copy whose resynchronisation has lost its source, and nobody promotes a new disk.
+echo "r0 role:Secondary disk:Inconsistent connection:Connecting" >"$tmp/kernel"
+expect 0 "" generation=0000000000000004 "$@" position && prints "copy: empty"
+expect 1 "is Inconsistent" generation=0000000000000004 OCF_RESKEY_RGMANAGER_accept_loss=1 "$@" promote
+expect 0 "" "$@" position && prints "restored: yes"
+expect 1 "is Inconsistent" "$@" promote
+expect 0 "" OCF_RESKEY_RGMANAGER_accept_loss=1 "$@" promote
+# Another disk counts once it follows a primary.
+echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
+expect 0 "" "$@" position && prints ! restored
+rm "$tmp/copy/drbd-replica-r0/disk"
+expect 0 "" uuid=00000000000000B2 "$@" position && prints "restored: yes"
+expect 0 "" "$@" follow
+expect 0 "" "$@" position && prints ! restored
+# DRBD 9 with a diskless tie-breaker.
+echo "version: 9.2.14" >"$tmp/drbd"
+cat >"$tmp/kernel" <<'END'
+r0 node-id:0 role:Secondary suspended:no
+  volume:0 minor:0 disk:UpToDate quorum:yes blocked:no
+  n2 node-id:1 connection:Connected role:Primary congested:no
+    volume:0 replication:Established peer-disk:UpToDate resync-suspended:no
+  n3 node-id:2 connection:Connected role:Secondary congested:no
+    volume:0 replication:Established peer-disk:Diskless peer-client:yes resync-suspended:no
+END
+expect 0 "" "$@" promote
+sed -i '/connect/!d' "$tmp/calls"
+called "drbdadm disconnect --force r0:n2"
+expect 0 "" "$@" position && prints "standby: n2" && prints "auto-promote no"
+expect 0 "" options="auto-promote no;" "$@" position && prints ! auto-promote
+expect 0 "" own="fencing dont-care;" "$@" position && prints "in net {}"
+sed -i s/quorum:yes/quorum:no/ "$tmp/kernel"
+expect 1 "quorum" OCF_RESKEY_RGMANAGER_role=primary "$@" status
 : >"$tmp/calls"
 # The handler lets writes go on only at the primary, and only when the cluster has agreed.
 sed "s|@agentdir@|$tmp/resource|; s|@sbindir@|$tmp/bin|" "$agents/drbd-fence-peer.in" >"$tmp/drbd-fence-peer"

@@ -35,8 +35,6 @@ static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
 	struct recv_origin *o = &ret->origin;
 
 	snprintf(o->server, sizeof(o->server), "%s", answer->server);
-	if (!l) /* COMPAT: a server of an earlier release */
-		return;
 	snprintf(o->disk.uid, sizeof(o->disk.uid), "%s", l->uid);
 	snprintf(o->disk.disk_id, sizeof(o->disk.disk_id), "%s", l->disk_id);
 	snprintf(o->disk.attachment, sizeof(o->disk.attachment), "%s", l->attachment);
@@ -69,9 +67,11 @@ static int log_in(struct recv_attempt *a, struct gnbd_remote *r, uint64_t genera
 	memset(ret, 0, sizeof(*ret));
 	ret->exported = true;
 	e = gnbd_remote_ask(r, &q, &answer, &answered, &a->why);
-	if (!e) {
+	if (!e && !answer->login) {
+		clu_buf_str(&a->why, "the server runs release 0.1.0; install 1.0.0 or later there");
+		e = -EPROTO;
+	} else if (!e) {
 		read_login(answer, ret);
-		hawser__gnbd_answer__free_unpacked(answer, NULL);
 	} else if (e == -ETIMEDOUT) {
 		a->alive = true;
 		clu_buf_free(&a->why);
@@ -80,6 +80,7 @@ static int log_in(struct recv_attempt *a, struct gnbd_remote *r, uint64_t genera
 		clu_buf_free(&a->why);
 		e = 0;
 	}
+	hawser__gnbd_answer__free_unpacked(answer, NULL);
 	return e;
 }
 
@@ -102,12 +103,6 @@ static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_
 	r->until_ms = nbd_now_ms() + RECV_CONNECT_MS;
 	e = gnbd_remote_go(r, a->s.name, &a->session, &a->why);
 	ret->origin.size = a->session.size;
-	/* COMPAT: a server of an earlier release tells of the fence in this text only. */
-	if (e == -EACCES && strstr(clu_buf_text(&a->why), " is fenced: ")) {
-		ret->fenced = true;
-		ret->exported = false;
-		return 0;
-	}
 	return e;
 }
 

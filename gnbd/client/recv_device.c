@@ -347,11 +347,10 @@ static int make_device(struct recv_device *d, struct recv_record *ret, struct cl
 	return r;
 }
 
-/* COMPAT: a receiver of an earlier release has set a timeout in the kernel. */
 static int adopt_device(struct recv_device *d, struct recv_record *ret, struct clu_buf *why)
 {
 	char backend[GNBD_BACKEND_MAX];
-	const struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .no_timeout = true };
+	const struct nbd_kernel_device k = { .index = d->s.index, .backend = backend };
 	int r;
 
 	load(&d->s, ret);
@@ -369,6 +368,10 @@ int recv_device_start(struct recv_device *d, bool adopt, struct recv_record *ret
 {
 	int r = 0;
 
+	if (adopt && !d->s.version) {
+		clu_buf_str(why, "the import was made by release 0.1.0; unmount it, remove it, and import it again");
+		return -EPROTO;
+	}
 	d->s.pid = (uint32_t)getpid();
 	d->s.version = GNBD_STATE_VERSION;
 	d->pumps.ended = wake;

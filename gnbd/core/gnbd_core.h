@@ -77,7 +77,6 @@ struct gnbd_take {
 	uint64_t client, generation;
 	char import[GNBD_IMPORT_MAX + 1];
 	char name[GNBD_NAME_MAX + 1]; /* of the export */
-	bool knows_epoch;
 };
 
 /* An export as a login describes it: see GnbdLogin in gnbd.proto. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * When each node was last fenced. A lifted fence is remembered, since an import that is older may hold writes that must never
- * land. The history has a file of its own, in the format of the list of fenced nodes: earlier releases read that list only.
- * A line with an id in the place of the boot is an import of an earlier release: "victim" if a fence has ended it.
+ * land. The history has a file of its own, in the format of the list of fenced nodes.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -10,8 +9,6 @@
 #include <string.h>
 
 #include "gnbd_priv.h"
-
-#define MAX_OLD_IMPORTS 4096u
 
 /* ---- lines ---- */
 
@@ -101,37 +98,12 @@ int gnbd_history_add(struct gnbd *g, const char *node, uint64_t since_us)
 	}
 	if (since_us > h->since_us)
 		h->since_us = since_us;
-	for (struct gnbd_old_import *i = g->old_imports; i; i = i->next)
-		i->revoked |= !strcmp(i->node, node);
 	return 0;
 }
 
-/* Appends it, so that the list keeps the order of the file. */
-static int load_import(struct gnbd_old_import ***end, const struct gnbd_fence *line)
-{
-	struct gnbd_old_import *i = calloc(1, sizeof(*i));
-
-	if (!i)
-		return -ENOMEM;
-	gnbd_copy(i->node, sizeof(i->node), line->node);
-	gnbd_copy(i->import, sizeof(i->import), line->boot);
-	i->revoked = line->victim;
-	**end = i;
-	*end = &i->next;
-	return 0;
-}
-
-/* A name from a peer may hold anything. */
-static bool fits_a_line(const char *text)
-{
-	while ((unsigned char)*text >= ' ')
-		text++;
-	return !*text;
-}
-
+/* COMPAT: a line with an id in the place of the boot names an import of release 0.1.0. All of those are refused now. */
 int gnbd_history_load(struct gnbd *g, const char *text)
 {
-	struct gnbd_old_import **end = &g->old_imports;
 	int r = 0;
 
 	while (*text && !r) {
@@ -140,7 +112,7 @@ int gnbd_history_load(struct gnbd *g, const char *text)
 
 		if (!len)
 			return -EBADMSG;
-		r = *f.boot ? load_import(&end, &f) : gnbd_history_add(g, f.node, f.since_us);
+		r = *f.boot ? 0 : gnbd_history_add(g, f.node, f.since_us);
 		text += len;
 	}
 	return r;
@@ -154,9 +126,6 @@ int gnbd_history_store(struct gnbd *g, struct clu_out *out)
 	clu_buf_printf(&path, "%s" GNBD_HISTORY_SUFFIX, g->fence_file);
 	for (const struct gnbd_last_fence *h = g->history; h; h = h->next)
 		clu_buf_printf(&text, "%s\tasked\t%" PRIu64 "\t\n", h->node, h->since_us);
-	for (const struct gnbd_old_import *i = g->old_imports; i; i = i->next)
-		if (*i->node && fits_a_line(i->import))
-			clu_buf_printf(&text, "%s\t%s\t0\t%s\n", i->node, i->revoked ? "victim" : "asked", i->import);
 	r = path.error ? path.error : text.error;
 	if (!r)
 		clu_out_store(out, ++g->id, clu_buf_text(&path), clu_buf_text(&text), text.len, 0600);
@@ -165,48 +134,10 @@ int gnbd_history_store(struct gnbd *g, struct clu_out *out)
 	return r;
 }
 
-/* ---- imports of earlier releases ---- */
-
-bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import)
-{
-	struct gnbd_old_import **at = &g->old_imports, *i;
-
-	/* In a full list the import that has not logged in for the longest time gives way. */
-	for (unsigned n = 1; *at && n < MAX_OLD_IMPORTS && (strcmp((*at)->import, import) || strcmp((*at)->node, node)); n++)
-		at = &(*at)->next;
-	i = *at;
-	if (i)
-		*at = i->next;
-	else if (!(i = calloc(1, sizeof(*i))))
-		return false;
-	if (strcmp(i->import, import) || strcmp(i->node, node)) {
-		gnbd_copy(i->node, sizeof(i->node), node);
-		gnbd_copy(i->import, sizeof(i->import), import);
-		i->revoked = false;
-		g->store_ms = 0;
-	}
-	i->revoked |= gnbd_fence_find(g, node) != NULL;
-	i->next = g->old_imports;
-	g->old_imports = i;
-	return !i->revoked;
-}
-
-bool gnbd_history_revoked(const struct gnbd *g, const char *node, const char *import)
-{
-	for (const struct gnbd_old_import *i = g->old_imports; i; i = i->next)
-		if (!strcmp(i->import, import) && !strcmp(i->node, node))
-			return i->revoked;
-	return false;
-}
-
 void gnbd_history_free(struct gnbd *g)
 {
 	for (struct gnbd_last_fence *h = g->history, *next; h; h = next) {
 		next = h->next;
 		free(h);
-	}
-	for (struct gnbd_old_import *i = g->old_imports, *next; i; i = next) {
-		next = i->next;
-		free(i);
 	}
 }

@@ -5,7 +5,7 @@
  *   core      events, and what the daemon's device says
  *   exports   what is exported; requests that wait for the device
  *   fence     who is cut off
- *   history   when each node was last fenced, and which imports that has ended
+ *   history   when each node was last fenced
  *   request   admin requests, and those of other nodes
  *   conf      what cluster.conf says
  *   stop      the orderly stop
@@ -67,13 +67,6 @@ struct gnbd_last_fence {
 	uint64_t since_us;
 };
 
-/* COMPAT: an import of an earlier release, which does not find out by itself that it was fenced. */
-struct gnbd_old_import {
-	struct gnbd_old_import *next;
-	char node[GNBD_NAME_MAX + 1], import[GNBD_IMPORT_MAX + 1];
-	bool revoked;
-};
-
 /* Who waits for the device's word. */
 struct gnbd_waiter {
 	struct gnbd_waiter *next;
@@ -95,7 +88,6 @@ struct gnbd {
 	uint64_t turn_end_ms; /* they wait no longer than this */
 	struct gnbd_fence *fences;
 	struct gnbd_last_fence *history;
-	struct gnbd_old_import *old_imports; /* the latest login first */
 	struct gnbd_waiter *waiters;
 	struct gnbd_login logins[CLU_MAX_NODES];
 	unsigned n_logins;
@@ -170,10 +162,6 @@ int gnbd_history_load(struct gnbd *g, const char *text);
 int gnbd_history_add(struct gnbd *g, const char *node, uint64_t since_us);
 uint64_t gnbd_history_last(const struct gnbd *g, const char *node); /* 0: never */
 int gnbd_history_store(struct gnbd *g, struct clu_out *out); /* 0 or -ENOMEM */
-/* The login of an old import. False: it is older than a fence of its node. */
-bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import);
-/* An old import that is older than a fence of its node, whichever receiver has it now. */
-bool gnbd_history_revoked(const struct gnbd *g, const char *node, const char *import);
 void gnbd_history_free(struct gnbd *g);
 
 /* ---- request ---- */

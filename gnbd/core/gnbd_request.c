@@ -321,7 +321,7 @@ static void answer_login(struct gnbd *g, uint64_t client, Hawser__GnbdLogin *log
 
 static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)
 {
-	struct gnbd_take t = { .client = a->client, .generation = q->generation, .knows_epoch = q->version >= 1 };
+	struct gnbd_take t = { .client = a->client, .generation = q->generation };
 	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT;
 	const struct gnbd_fence *f;
 
@@ -331,6 +331,10 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		refuse(g, a, 0, "", out);
 		return;
 	}
+	if (q->version < GNBD_LOGIN_VERSION) {
+		refuse(g, a, -EACCES, "the import was made by release 0.1.0; install 1.0.0 or later, and import it again", out);
+		return;
+	}
 	f = gnbd_fence_find(g, a->node);
 	if (f && f->suspended) {
 		refuse(g, a, -EAGAIN, GNBD_SUSPENDED_TEXT, out);
@@ -338,13 +342,9 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 	}
 	gnbd_copy(t.import, sizeof(t.import), q->import);
 	gnbd_copy(t.name, sizeof(t.name), q->name);
-	if (!t.knows_epoch && !g->cfg.standalone && !gnbd_history_admits(g, a->node, t.import)) {
-		refuse(g, a, -EACCES, "the node was fenced, which has ended this import; remove it, and import it again", out);
-		return;
-	}
-	login.fenced = f || gnbd_history_revoked(g, a->node, t.import);
+	login.fenced = f != NULL;
 	/* A fenced import fails its writes, and multipath sends them again. So it too waits until they have ended. */
-	if (f ? f->cut : login.fenced) {
+	if (f && f->cut) {
 		answer_login(g, a->client, &login, out);
 	} else if (gnbd_wait(g, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), a->client, true) < 0) {
 		refuse(g, a, -ENOMEM, "out of memory", out);

@@ -27,7 +27,6 @@ struct recv {
 	bool fence_due; /* by the last survey */
 	uint32_t pause_ms;
 	uint64_t now_ms, look_ms, retry_ms;
-	uint64_t wall_us;
 	uint64_t job_ms; /* when the last job began */
 	uint64_t alive_ms; /* when the server was last known to live */
 	char why[256]; /* the last attempt has failed; logged once */
@@ -77,12 +76,6 @@ static void ask(struct clu_out *out, enum recv_ask what)
 
 static void save(struct recv *r, struct clu_out *out)
 {
-	/*
-	 * COMPAT: a server of an earlier release does not tell the time of a login. It has let this node in, so a fence that it
-	 * reports after its upgrade is newer than this import.
-	 */
-	if (r->record.state == RECV_S_NORMAL && !r->record.origin.since_us)
-		r->record.origin.since_us = r->wall_us;
 	clu_out_device(out, RECV_ASK_SAVE, 0, &r->record, sizeof(r->record));
 }
 
@@ -131,10 +124,9 @@ static void time_out(struct recv *r, struct clu_out *out)
 	enter(r, RECV_S_TIMED_OUT, "requests fail until the server is back", out);
 }
 
-/* COMPAT: a server of an earlier release has no attachment. It would be fenced for an orderly stop (gnbd_stop.c). */
 static bool may_be_multipath(const struct recv_origin *o)
 {
-	return *o->disk.uid && *o->disk.attachment && *o->server;
+	return *o->disk.uid && *o->server;
 }
 
 static void set_writes_pending(struct recv *r, bool pending, struct clu_out *out)
@@ -338,7 +330,6 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	struct recv *r = core;
 
 	r->now_ms = ev->now_ms;
-	r->wall_us = ev->wall_us;
 	if (ev->type == CLU_EV_START) {
 		r->alive_ms = r->look_ms = r->now_ms;
 		if (!r->attached && r->record.state == RECV_S_NORMAL)

@@ -9,8 +9,8 @@ bool recv_multipath_server_ended(const Hawser__FencedNews *news, const char *ser
 
 	if (!node || node->victim || !(node->storage_stopped || clu_lost_is_off(news, node->nodeid)))
 		return false;
-	/* A server may have started again outside of the cluster. COMPAT: a fenced of an earlier release tells no time. */
-	return node->present || node->heard_ms >= login_ms || !node->heard_ms;
+	/* A server may have started again outside of the cluster. */
+	return node->present || node->heard_ms >= login_ms;
 }
 
 /* NULL: nothing speaks against a request to fence it. */

@@ -8,10 +8,10 @@
 /* What is behind an import, by the server's answers (GnbdLogin in gnbd.proto). */
 struct recv_origin {
 	char server[GNBD_NAME_MAX + 1]; /* its node name */
-	struct gnbd_disk_facts disk; /* empty for a server of an earlier release, or of another kind */
+	struct gnbd_disk_facts disk; /* empty for a server of another kind */
 	uint64_t size;
 	uint64_t fenced_us; /* the last fence of this node at that server; 0: none */
-	uint64_t since_us; /* the first login, by the server's clock, or by ours if it does not tell; 0: not known */
+	uint64_t since_us; /* the first login, by the server's clock; 0: not known */
 };
 
 struct recv_offer {

@@ -275,13 +275,8 @@ int gnbd_state_ask(const struct gnbd_state *s, const char *request)
 
 bool gnbd_state_alive(const struct gnbd_state *s)
 {
-	char path[GNBD_DAEMON_MAX], comm[32];
+	char daemon[GNBD_DAEMON_MAX];
 
-	if (s->version) {
-		gnbd_state_daemon(s, path);
-		return clu_running(path);
-	}
-	/* A number that was given anew belongs to another program. */
-	snprintf(path, sizeof(path), "/proc/%u/comm", s->pid);
-	return gnbd_line(path, comm, sizeof(comm)) && !strcmp(comm, "gnbd_recvd");
+	gnbd_state_daemon(s, daemon);
+	return clu_running(daemon);
 }

@@ -83,8 +83,6 @@ static int ask(struct nbd_kernel *k, uint8_t command, const struct nbd_kernel_de
 		r = nla_put_u64(m, NBD_ATTR_BLOCK_SIZE_BYTES, d->block);
 	if (!r && d->flags)
 		r = nla_put_u64(m, NBD_ATTR_SERVER_FLAGS, d->flags);
-	if (!r && (d->timeout_s || d->no_timeout))
-		r = nla_put_u64(m, NBD_ATTR_TIMEOUT, d->timeout_s);
 	if (!r && d->dead_s)
 		r = nla_put_u64(m, NBD_ATTR_DEAD_CONN_TIMEOUT, d->dead_s);
 	if (!r && d->end_on_close)

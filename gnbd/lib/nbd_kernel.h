@@ -19,9 +19,7 @@ struct nbd_kernel_device {
 	uint64_t size;
 	uint32_t block; /* 512 to 4096 */
 	uint16_t flags; /* transmission flags */
-	uint32_t timeout_s; /* for one request; then its connection counts as dead */
 	uint32_t dead_s; /* how long requests wait for new sockets; then they fail */
-	bool no_timeout; /* takes timeout_s back */
 	bool end_on_close; /* the device ends when its last user closes it */
 	const char *backend; /* name of what is behind it; the same at each change */
 	const int *socket; /* NULL: no new one */

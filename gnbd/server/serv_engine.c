@@ -181,7 +181,7 @@ static void act_take(struct serv_engine *e, uint64_t id, const struct gnbd_take 
 	memcpy(s->import, t->import, sizeof(s->import));
 	memcpy(s->login_name, t->name, sizeof(s->login_name));
 	s->generation = t->generation;
-	s->knows_epoch = t->knows_epoch;
+	s->knows_epoch = true;
 	for (struct serv_session *o = e->sessions; o; o = o->next)
 		if (replaces(s, o))
 			serv_cut(o);

@@ -86,7 +86,7 @@ struct serv_session {
 	char login_name[GNBD_NAME_MAX + 1]; /* of the export that its login asked about */
 	uint64_t login_serial; /* of the export that the answer described; 0: none */
 	uint64_t login_changes; /* of its file, by that answer */
-	bool knows_epoch;
+	bool knows_epoch; /* it has logged in as an import */
 	atomic_bool cut;
 	bool greeting; /* counts in n_greeting; under the lock */
 	bool came, went; /* under the lock */

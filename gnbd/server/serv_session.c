@@ -247,8 +247,6 @@ static void transmit(struct greeting *g)
 	s->transmit.pool = s->export->pool;
 	s->transmit.drain = s->e->cfg.drain;
 	s->transmit.knows_epoch = s->knows_epoch;
-	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */
-	s->transmit.write_through = *s->import && !s->knows_epoch;
 	s->transmit.writer = writer_id(s);
 	*member = (struct serv_member){ .barrier = s->export->barrier, .fd = s->fd, .import = *s->import, .cut = &s->cut };
 	if (member->barrier && member->import) /* the kernel then ends it, whatever this process does meanwhile */

@@ -292,7 +292,7 @@ static enum went next(struct reader *r)
 		error = NBD_EIO;
 		tell_writer(&r->w, &q);
 	}
-	if (r->w.t->write_through || r->w.t->disk->write_through)
+	if (r->w.t->disk->write_through)
 		q.flags |= NBD_FUA;
 	if (q.type == NBD_WRITE)
 		went = write_begins(r, &q, error);

@@ -32,7 +32,6 @@ struct serv_transmit {
 	void (*on_error)(void *ctx, int error); /* the disk has failed a request; may be NULL */
 	void *ctx;
 	uint64_t writer; /* the client's id for gnbd_writers.h */
-	bool write_through; /* every write is durable before it is acknowledged */
 	/* Set by others, with shutdown(2) of the socket: no further request is carried out. */
 	const atomic_bool *cut;
 	atomic_bool announce_removal; /* set by others: NBD_COOKIE_REMOVAL is due */

@@ -14,7 +14,6 @@
 #include "clu_table.h"
 #include "gnbd_say.h"
 #include "gnbd_state.h"
-#include "nbd_kernel.h"
 #include "recv_core.h"
 
 static void usage(void)
@@ -57,29 +56,11 @@ static int list(bool json)
 	return 0;
 }
 
-/* COMPAT: a receiver of an earlier release leaves the timeout to the kernel, and reads it from its state file. */
-static int change_in_kernel(struct gnbd_state *s, struct clu_buf *why)
-{
-	char backend[GNBD_BACKEND_MAX];
-	struct nbd_kernel_device d = { .index = s->index, .backend = backend };
-	struct nbd_kernel *k = NULL;
-	int r = nbd_kernel_open(&k, why);
-
-	gnbd_state_backend(s, backend);
-	d.timeout_s = recv_resend_s(s->timeout); /* with dead_s, the import's timeout */
-	d.dead_s = s->timeout ? (s->timeout > d.timeout_s ? s->timeout - d.timeout_s : 1) : GNBD_FOREVER_S;
-	if (!r)
-		r = nbd_kernel_change(k, &d);
-	nbd_kernel_close(k);
-	return r < 0 ? r : gnbd_state_write(s);
-}
-
 static int change(uint32_t minor, uint32_t timeout)
 {
 	static struct gnbd_state all[GNBD_MAX_IMPORTS];
 	struct gnbd_state *s = NULL;
 	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
-	struct clu_buf why = CLU_BUF_INIT;
 	char request[32];
 	int r;
 
@@ -92,13 +73,9 @@ static int change(uint32_t minor, uint32_t timeout)
 	}
 	s->timeout = timeout;
 	snprintf(request, sizeof(request), RECV_TIMEOUT "%u", timeout);
-	if (!s->version)
-		r = change_in_kernel(s, &why);
-	else
-		r = gnbd_state_alive(s) ? gnbd_state_ask(s, request) : gnbd_state_write(s);
+	r = gnbd_state_alive(s) ? gnbd_state_ask(s, request) : gnbd_state_write(s);
 	if (r < 0)
-		gnbd_error("cannot change the timeout of %s: %s", s->name, why.len ? clu_buf_text(&why) : strerror(-r));
-	clu_buf_free(&why);
+		gnbd_error("cannot change the timeout of %s: %s", s->name, strerror(-r));
 	return r < 0;
 }
 

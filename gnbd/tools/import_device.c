@@ -8,7 +8,6 @@
 #include <glob.h>
 #include <limits.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -275,9 +274,7 @@ static int remove_state(const struct gnbd_state *s, bool override)
 		}
 		if (waited % 1000 == 0 && gnbd_state_read(s->name, &left) == 0) {
 			now = left;
-			if (!now.version) /* COMPAT: a receiver of an earlier release */
-				(void)kill((pid_t)now.pid, SIGTERM);
-			else if (gnbd_state_ask(&now, RECV_REMOVE) == -ETIMEDOUT)
+			if (gnbd_state_ask(&now, RECV_REMOVE) == -ETIMEDOUT)
 				waited += END_MS / 3;
 		}
 		(void)poll(NULL, 0, LOOK_MS);

@@ -243,8 +243,7 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 @BY_HAND
 @pytest.mark.parametrize("importer", ["old", "new"])
 def test_server_is_upgraded_and_rolled_back(sh, importer):
-    """The old server keeps no records, so to the new one its writes look like another program's."""
-    sh("old=%s/sbin new=%s/sbin; importer=$%s" % (stage_of("cbf176f"), STAGE, importer) + """
+    sh("old=%s/sbin new=%s/sbin; importer=$%s" % (stage_of("cf405b79"), STAGE, importer) + """
 round=0
 for release in $old $new $old $new; do
     (PATH=$release:$PATH; serve) || exit 1

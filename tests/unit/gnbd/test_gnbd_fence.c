@@ -171,8 +171,6 @@ static void fence_n2(struct world *w)
 	assert_int_equal(answered(w, NULL), 0);
 }
 
-static uint64_t login_store; /* the id of what the last login has stored */
-
 static int32_t log_import_in(struct world *w, const char *import, uint32_t version, Hawser__GnbdLogin *ret)
 {
 	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
@@ -181,7 +179,6 @@ static int32_t log_import_in(struct world *w, const char *import, uint32_t versi
 	q.import = (char *)import;
 	q.version = version;
 	request(w, &q, "n2");
-	login_store = act(w, CLU_ACT_STORE) ? act(w, CLU_ACT_STORE)->u.store.id : 0;
 	if (asked(w, GNBD_ASK_TAKE))
 		said(w, GNBD_SAID_TAKEN, asked(w, GNBD_ASK_TAKE)->u.device.id, 0, NULL, 0);
 	return answered(w, ret);
@@ -274,8 +271,6 @@ static void test_lifted_fence_is_remembered(void **state)
 	char *text = NULL;
 
 	begin(&w, NULL, false);
-	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
-	stored(&w, login_store, 0);
 	for (uint64_t stamp = 1000; stamp < 1002; stamp++) { /* the clock stands still */
 		fence_n2(&w);
 		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
@@ -293,14 +288,6 @@ static void test_lifted_fence_is_remembered(void **state)
 		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
 		assert_true(!l.fenced && l.fenced_us == stamp);
 	}
-	/* An import of an earlier release does not look at that, so the server refuses it. */
-	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
-	assert_int_equal(log_import_in(&w, "old, imported again", 0, NULL), 0);
-	/* A receiver of this release that takes them over cannot tell which of the two is older than the fence. */
-	assert_int_equal(log_import_in(&w, "old", 1, &l), 0);
-	assert_true(l.fenced);
-	assert_int_equal(log_import_in(&w, "old, imported again", 1, &l), 0);
-	assert_false(l.fenced);
 	end(&w);
 	history = text;
 	begin(&w, NULL, false);
@@ -308,24 +295,20 @@ static void test_lifted_fence_is_remembered(void **state)
 	free(text);
 	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
 	assert_int_equal(l.fenced_us, 1001);
-	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
 	end(&w);
 }
 
-/* The import of an earlier release does not connect between the restart and the end of the fence. */
-static void test_old_import_outlives_the_daemon(void **state)
+static void test_old_import_is_refused_and_its_history_opens(void **state)
 {
+	Hawser__GnbdLogin l;
 	struct world w;
 
 	history = "n2\tasked\t5\t\nn2\tasked\t0\told\n";
 	begin(&w, NULL, false);
-	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
-	end(&w);
-	begin(&w, NULL, false);
 	history = NULL;
-	fence_n2(&w);
-	verb(&w, "unfence", "n2", "n1");
 	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
+	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+	assert_int_equal(l.fenced_us, 5);
 	end(&w);
 }
 
@@ -450,7 +433,7 @@ int main(void)
 		cmocka_unit_test(test_missing_node_is_fenced),
 		cmocka_unit_test(test_fencing_without_a_victim_cuts_off_once),
 		cmocka_unit_test(test_lifted_fence_is_remembered),
-		cmocka_unit_test(test_old_import_outlives_the_daemon),
+		cmocka_unit_test(test_old_import_is_refused_and_its_history_opens),
 		cmocka_unit_test(test_fence_of_a_member_outlives_the_daemon),
 		cmocka_unit_test(test_fenced_node_fences_nobody),
 		cmocka_unit_test(test_fence_that_is_not_stored_fails),

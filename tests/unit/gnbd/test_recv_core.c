@@ -270,29 +270,6 @@ static void test_failure_is_final(void **state)
 	}
 }
 
-static void test_fence_after_the_upgrade_of_the_server(void **state)
-{
-	const struct recv_record record = { .origin = { .server = "n1", .size = 4096 } }; /* all that an earlier release tells */
-
-	for (unsigned i = 0; i < 4; i++) {
-		const bool fenced = i & 1, made_here = i & 2;
-		struct world w = { .core = recv_core_new("disk", &record, made_here), .out = clu_out_new(), .now = 1000 };
-
-		w.offers = true;
-		w.offer = (struct recv_offer){ .origin = record.origin, .exported = true };
-		step(&w, (struct clu_event){ .type = CLU_EV_START });
-		if (!made_here)
-			run(&w, 1);
-		w.offer = same();
-		w.offer.origin.disk.epoch = 0;
-		w.offer.origin.fenced_us = fenced ? 60 : 0; /* lifted before the import has heard of it */
-		said(&w, RECV_SAID_DETACHED, 0, NULL);
-		run(&w, 5);
-		assert_int_equal(w.saved, fenced ? RECV_S_FENCED : RECV_S_NORMAL);
-		end(&w);
-	}
-}
-
 static int request(struct world *w, const char *text, uint32_t uid)
 {
 	step(w, (struct clu_event){ .type = CLU_EV_REQUEST, .u.request = { .uid = uid, .data = text, .len = strlen(text) } });
@@ -486,7 +463,6 @@ int main(void)
 		cmocka_unit_test(test_requests_wait_while_the_server_lives),
 		cmocka_unit_test(test_timeout),
 		cmocka_unit_test(test_failure_is_final),
-		cmocka_unit_test(test_fence_after_the_upgrade_of_the_server),
 		cmocka_unit_test(test_multipath_verdicts),
 		cmocka_unit_test(test_multipath_ignores_what_fenced_heard_before_the_login),
 		cmocka_unit_test(test_multipath_without_writes_times_out),

@@ -19,7 +19,8 @@ gnbdlibexecdir = $(hawserlibexecdir)
 noinst_LTLIBRARIES += libgnbd.la
 libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h gnbd/lib/nbd_tls.c gnbd/lib/gnbd_key.h \
 	gnbd/lib/gnbd_key.c gnbd/lib/gnbd_ask.h gnbd/lib/gnbd_ask.c gnbd/lib/gnbd_remote.h gnbd/lib/gnbd_remote.c \
-	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c gnbd/lib/gnbd_line.h gnbd/lib/gnbd_thread.h gnbd/lib/gnbd_thread.c
+	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c gnbd/lib/gnbd_line.h gnbd/lib/gnbd_thread.h gnbd/lib/gnbd_thread.c \
+	gnbd/lib/gnbd_protect.h gnbd/lib/gnbd_protect.c
 libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)

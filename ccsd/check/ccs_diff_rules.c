@@ -4,8 +4,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
-static const char members[] = "corosync", fencing[] = "fenced", services[] = "rgmanager", disk[] = "qdiskd",
-	locks[] = "dlmd";
+static const char members[] = "corosync", fencing[] = "fenced", services[] = "rgmanager", disk[] = "qdiskd";
 
 /*
  * The first row that fits counts. attrs: names between blanks, "*" any, "" the element itself.
@@ -22,7 +21,7 @@ static const struct rule {
 	{ "cluster/cman*", "*", CCS_LIVE, members },
 	{ "cluster/totem*", "*", CCS_LIVE, members },
 	{ "cluster/uidgid", "*", CCS_LIVE, members },
-	{ "cluster/clusternodes/clusternode", " weight ", CCS_DAEMON, locks },
+	{ "cluster/clusternodes/clusternode", " weight ", CCS_NONE, NULL },
 	{ "cluster/clusternodes/clusternode/fence*", "*", CCS_LIVE, fencing },
 	{ "cluster/clusternodes/clusternode/unfence*", "*", CCS_LIVE, fencing },
 	{ "cluster/clusternodes*", "*", CCS_LIVE, members },
@@ -33,7 +32,6 @@ static const struct rule {
 	{ "cluster/quorumd", " device label interval tko ", CCS_CLUSTER, disk },
 	{ "cluster/quorumd*", "*", CCS_DAEMON, disk },
 	{ "cluster/qdevice", "*", CCS_LIVE, members },
-	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
 	{ "cluster/gnbd*", "*", CCS_LIVE, "gnbd_serv and gnbd_import" },
 	{ "cluster/alerts*", "*", CCS_LIVE, "hawser-alertd" },
 	{ "cluster/ccsd", "*", CCS_LIVE, "ccsd" },

@@ -9,7 +9,6 @@
 #include "clu_core.h"
 
 #define MAX_NODES 32		/* the supported limit; the daemons have room for CLU_MAX_NODES */
-#define MAX_GNBD_CHECKED 1024 /* elements of <gnbd>; the search is quadratic */
 #define MAX_LINKS 8		/* of corosync; the node's name is the first */
 #define MAX_NAME_BYTES 255
 
@@ -132,38 +131,6 @@ static void check_lockspaces(struct ccsd_refs *r)
 					"clusternode", "name");
 }
 
-/* The first <export> with the name and the server of n. */
-static const struct clu_node *find_export(const struct clu_node *gnbd, const struct clu_node *n)
-{
-	for (const struct clu_node *e = clu_node_child(gnbd, "export"); e; e = clu_node_next(e, "export"))
-		if (!strcmp(ccsd_text(e, "name"), ccsd_text(n, "name")) && !strcmp(ccsd_text(e, "server"), ccsd_text(n, "server")))
-			return e;
-	return NULL;
-}
-
-/* Only warnings: a command or a service may export a disk too. */
-static void check_gnbd(struct ccsd_refs *r)
-{
-	const struct clu_node *gnbd = clu_node_child(r->root, "gnbd");
-	unsigned left = MAX_GNBD_CHECKED;
-
-	for (const struct clu_node *n = clu_node_child(gnbd, NULL); n && left--; n = clu_node_next(n, NULL)) {
-		const struct clu_node *export = find_export(gnbd, n);
-
-		if (!clu_node_attr(n, "server"))
-			continue;
-		if (!ccsd_names_find(r, "clusternode", ccsd_text(n, "server")))
-			ccsd_dangling(r, CCSD_WARNING, n, "server", "cluster node", "add a <clusternode> with it", r->nodes,
-				"clusternode", "name");
-		else if (!export)
-			ccsd_found(r->f, CCSD_WARNING, "no-effect", n, "name", "name=\"%.80s\" in <import>: its server has no such "
-				"<export>, so each start waits for it; correct it, or add the export", ccsd_text(n, "name"));
-		else if (export != n && !strcmp(clu_node_name(n), "export"))
-			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, "name", "name=\"%.80s\" in <export>: the one in line %d has the "
-				"same, and this one is left out; give it a name of its own", ccsd_text(n, "name"), clu_node_line(export));
-	}
-}
-
 void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, enum ccsd_leniency how, struct ccsd_findings *f)
 {
 	const struct clu_node *root = clu_conf_root(conf);
@@ -184,7 +151,7 @@ void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, e
 	ccsd_refs_cman(&r);
 	ccsd_refs_times(&r);
 	check_lockspaces(&r);
-	check_gnbd(&r);
+	ccsd_refs_exports(&r);
 	ccsd_refs_rm(&r);
 	ccsd_names_free(r.names);
 }

@@ -68,6 +68,7 @@ void ccsd_refs_plans(struct ccsd_refs *r);	/* what the methods would do; part of
 void ccsd_refs_risks(struct ccsd_refs *r);	/* safeguards that are switched off; part of ccsd_refs_fence() */
 void ccsd_refs_cman(struct ccsd_refs *r);	/* what corosync will not take, or takes in another way */
 void ccsd_refs_times(struct ccsd_refs *r);	/* token, quorum disk, watchdog */
+void ccsd_refs_exports(struct ccsd_refs *r);	/* gnbd, logical units */
 void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, services */
 /* Part of the above, for one service. Returns how many services rgmanager makes of it. */
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n);

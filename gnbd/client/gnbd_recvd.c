@@ -70,7 +70,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	void *core;
 
 	(void)prctl(PR_SET_NAME, "gnbd_recvd");
-	recv_process_lock_memory(&unprotected);
+	gnbd_lock_memory(false, &unprotected);
 	if (unprotected.len)
 		clu_log(CLU_WARNING, "the receiver of %s lacks protection%s", device.s.name, clu_buf_text(&unprotected));
 	if (again && (gnbd_state_read(device.s.name, &now) < 0 || strcmp(now.import, device.s.import))) {

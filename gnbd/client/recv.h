@@ -15,6 +15,7 @@
 #include <semaphore.h>
 #include <stdatomic.h>
 
+#include "gnbd_protect.h"
 #include "gnbd_remote.h"
 #include "gnbd_self.h"
 #include "gnbd_state.h"
@@ -101,7 +102,7 @@ struct recv_attempt {
 
 /* As gnbd_remote_open(). If the server refuses the key, it tries the one that cluster.conf names now, and keeps what works. */
 int recv_open(struct recv_attempt *a, struct gnbd_remote *r, const struct gnbd_state *to);
-/* Both wait for the network. A probe fills `alive` only. */
+/* Both wait for the network. A probe fills only `alive` and the server's name. */
 void recv_connect(struct recv_attempt *a);
 void recv_probe(struct recv_attempt *a);
 /* Closes the connections that no pump has taken, and frees `why` and the survey. */
@@ -146,7 +147,5 @@ void recv_device_poll(struct recv_device *d);
 
 /* Before the first thread or fork; children inherit it. What could not be done is appended to `failed`. */
 void recv_process_detach(struct clu_buf *failed);
-/* In the process that carries the data. */
-void recv_process_lock_memory(struct clu_buf *failed);
 
 #endif

@@ -40,6 +40,8 @@ static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
 	snprintf(o->disk.attachment, sizeof(o->disk.attachment), "%s", l->attachment);
 	snprintf(o->disk.volume, sizeof(o->disk.volume), "%s", l->volume);
 	snprintf(o->disk.boot, sizeof(o->disk.boot), "%s", l->boot);
+	snprintf(o->disk.mirror, sizeof(o->disk.mirror), "%s", l->mirror);
+	o->disk.lineage = l->lineage;
 	o->disk.epoch = l->epoch;
 	o->disk.file_record = l->file_record;
 	o->disk.file_changes = l->file_changes;
@@ -109,7 +111,8 @@ static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_
 static bool same_origin(const struct recv_origin *a, const struct recv_origin *b)
 {
 	return !strcmp(a->server, b->server) && !strcmp(a->disk.attachment, b->disk.attachment) && a->size == b->size &&
-	       a->disk.epoch == b->disk.epoch && a->disk.file_changes == b->disk.file_changes && a->fenced_us == b->fenced_us;
+	       a->disk.lineage == b->disk.lineage && a->disk.epoch == b->disk.epoch &&
+	       a->disk.file_changes == b->disk.file_changes && a->fenced_us == b->fenced_us;
 }
 
 void recv_connect(struct recv_attempt *a)
@@ -130,10 +133,20 @@ void recv_connect(struct recv_attempt *a)
 	}
 }
 
+/* A login without an import changes nothing at the server. */
 void recv_probe(struct recv_attempt *a)
 {
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	Hawser__GnbdAnswer *answer = NULL;
+	bool answered;
+
+	q.verb = (char *)"login";
+	*a->offer.origin.server = '\0';
 	a->alive = recv_open(a, &a->remotes[0], &a->s) == 0;
 	a->n = a->alive;
+	if (a->alive && !a->s.standalone && !gnbd_remote_ask(&a->remotes[0], &q, &answer, &answered, &a->why))
+		snprintf(a->offer.origin.server, sizeof(a->offer.origin.server), "%s", answer->server);
+	hawser__gnbd_answer__free_unpacked(answer, NULL);
 	recv_attempt_clear(a);
 }
 

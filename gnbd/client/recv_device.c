@@ -43,6 +43,8 @@ static void load(const struct gnbd_state *s, struct recv_record *ret)
 	memcpy(o->disk.attachment, s->attachment, sizeof(o->disk.attachment));
 	memcpy(o->disk.volume, s->volume, sizeof(o->disk.volume));
 	memcpy(o->disk.boot, s->server_boot, sizeof(o->disk.boot));
+	memcpy(o->disk.mirror, s->mirror, sizeof(o->disk.mirror));
+	o->disk.lineage = s->lineage;
 	o->disk.epoch = s->epoch;
 	o->disk.file_record = s->file_record;
 	o->disk.file_changes = s->file_changes;
@@ -83,6 +85,8 @@ static int save(struct recv_device *d, const struct recv_record *record)
 	memcpy(s->attachment, o->disk.attachment, sizeof(s->attachment));
 	memcpy(s->volume, o->disk.volume, sizeof(s->volume));
 	memcpy(s->server_boot, o->disk.boot, sizeof(s->server_boot));
+	memcpy(s->mirror, o->disk.mirror, sizeof(s->mirror));
+	s->lineage = o->disk.lineage;
 	s->epoch = o->disk.epoch;
 	s->file_record = o->disk.file_record;
 	s->file_changes = o->disk.file_changes;
@@ -240,7 +244,7 @@ void recv_device_poll(struct recv_device *d)
 	else if (d->job == RECV_ASK_FENCE)
 		say(d, RECV_SAID_FENCE_ASKED, a->error, clu_buf_text(&a->why), a->why.len + 1);
 	else if (d->job == RECV_ASK_PROBE)
-		say(d, RECV_SAID_PROBED, a->alive, NULL, 0);
+		say(d, RECV_SAID_PROBED, a->alive, a->offer.origin.server, sizeof(a->offer.origin.server));
 	else if (a->error)
 		say(d, RECV_SAID_NO_OFFER, a->alive, clu_buf_text(&a->why), a->why.len + 1);
 	else

@@ -39,6 +39,7 @@ struct gnbd_spec {
 	char uid[GNBD_UID_MAX + 1];
 	bool cached, readonly;
 	uint32_t timeout; /* seconds; 0: none */
+	uint64_t lineage; /* see GnbdExport */
 	unsigned n_allow;
 	char allow[GNBD_MAX_ALLOW][64];
 };
@@ -82,8 +83,8 @@ struct gnbd_take {
 /* An export as a login describes it: see GnbdLogin in gnbd.proto. */
 struct gnbd_disk_facts {
 	char uid[GNBD_UID_MAX + 1], disk_id[GNBD_ID_MAX + 1], attachment[GNBD_ID_MAX + 1], boot[GNBD_BOOT_MAX + 1];
-	char volume[GNBD_ID_MAX + 1];
-	uint64_t epoch, file_record, file_changes;
+	char volume[GNBD_ID_MAX + 1], mirror[GNBD_ID_MAX + 1];
+	uint64_t epoch, file_record, file_changes, lineage;
 };
 
 /* Each with the id of what was asked. */

@@ -74,6 +74,7 @@ struct gnbd_waiter {
 	uint64_t client; /* of an admin request, ... */
 	bool remote; /* ... or of another node's */
 	bool deferred; /* a list that waits for exports to open; the device has not been asked yet */
+	bool complete; /* a list: see GnbdAnswer */
 	bool fenced; /* a login: its node is fenced */
 	uint64_t fenced_us; /* a login: the last fence of its node */
 };

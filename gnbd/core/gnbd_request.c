@@ -37,6 +37,7 @@ static bool read_spec(const Hawser__GnbdExport *e, struct gnbd_spec *ret)
 	gnbd_copy(ret->uid, sizeof(ret->uid), e->uid);
 	ret->cached = e->cached;
 	ret->readonly = e->readonly;
+	ret->lineage = e->lineage;
 	ret->timeout = e->cached ? 0 : e->timeout ? e->timeout
 						  : GNBD_DEFAULT_TIMEOUT;
 	for (; ret->n_allow < e->n_allow; ret->n_allow++)
@@ -189,6 +190,7 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 	o->cached = e->spec.cached;
 	o->readonly = e->spec.readonly;
 	o->timeout = e->spec.timeout;
+	o->lineage = e->spec.lineage;
 	o->sectors = e->size / 512;
 	o->invalid = e->state != GNBD_UP;
 	o->gone = e->gone;
@@ -253,12 +255,14 @@ static void list_all(struct gnbd *g, const struct gnbd_seen *seen, size_t n_seen
 	}
 }
 
-static void do_list(struct gnbd *g, const struct asker *a, struct clu_out *out)
+static void do_list(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)
 {
-	if (gnbd_wait(g, ++g->id, a->client, a->node) < 0)
+	if (gnbd_wait(g, ++g->id, a->client, a->node) < 0) {
 		refuse(g, a, -ENOMEM, "out of memory", out);
-	else
-		g->waiters->deferred = true;
+		return;
+	}
+	g->waiters->deferred = true;
+	g->waiters->complete = q->override && !g->cfg.standalone; /* a node finds the names in cluster.conf anyway */
 }
 
 /* A gnbd_import that comes right after the server's start thus gets every export of cluster.conf. */
@@ -299,6 +303,7 @@ void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out
 		}
 		if (w->remote)
 			a.n_sessions = 0;
+		a.complete = w->complete;
 		gnbd_answer_pb(g, out, w->client, w->remote, ok ? 0 : -ENOMEM, &a);
 		free(w);
 	}
@@ -368,6 +373,8 @@ void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 	login.disk_id = facts.disk_id;
 	login.attachment = facts.attachment;
 	login.volume = facts.volume;
+	login.mirror = facts.mirror;
+	login.lineage = facts.lineage;
 	login.boot = facts.boot;
 	login.epoch = facts.epoch;
 	login.file_record = facts.file_record;
@@ -422,7 +429,7 @@ static void take(struct gnbd *g, const struct asker *a, const void *data, size_t
 		goto done;
 	}
 	if (!strcmp(q->verb, "list")) {
-		do_list(g, a, out);
+		do_list(g, a, q, out);
 	} else if (!strcmp(q->verb, "probe") && a->admin && !a->node) {
 		(void)gnbd_ask(g, out, GNBD_ASK_PROBE, NULL, 0);
 		refuse(g, a, 0, "", out);

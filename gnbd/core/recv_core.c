@@ -209,6 +209,12 @@ static void offered(struct recv *r, const struct recv_offer *offer, bool dirty, 
 			"again",
 			out);
 		break;
+	case RECV_LOSS_ACCEPTED:
+		enter(r, RECV_S_FAILED,
+			"the server's copy was promoted with --accept-loss, or belongs to another service, so every request fails; "
+			"unmount the device, import it again, and check the file system",
+			out);
+		break;
 	case RECV_CACHE_LOST:
 		enter(r, RECV_S_FAILED,
 			"the server has lost writes that were not flushed yet, so every request fails; unmount the device, import it "
@@ -227,6 +233,24 @@ static void looked(struct recv *r, bool stalled, struct clu_out *out)
 		r->alive_ms = r->now_ms;
 	else if (!r->busy && r->now_ms >= least(r->alive_ms + PROBE_MS, r->alive_ms / 2 + give_up_ms(r) / 2))
 		start_job(r, RECV_ASK_PROBE, out);
+}
+
+/*
+ * A floating address moves only after its export has ended. The old connections may never be reset: those of the old server's
+ * own import have lost their source address. A disk with a uid may still be served by both.
+ */
+static void probed(struct recv *r, bool alive, const char *server, struct clu_out *out)
+{
+	const struct recv_origin *o = &r->record.origin;
+
+	if (alive)
+		r->alive_ms = r->now_ms;
+	if (r->record.state != RECV_S_NORMAL)
+		return;
+	if (*server && !*o->disk.uid && strcmp(server, o->server))
+		reconnect(r, "the server's address has moved to another node", out);
+	else if (!alive && r->now_ms >= least(r->alive_ms + SILENT_MS, give_up_ms(r)))
+		reconnect(r, "the server does not answer", out);
 }
 
 static void end(struct recv *r, const char *why, struct clu_out *out)
@@ -258,10 +282,7 @@ static void device(struct recv *r, const struct clu_device *d, struct clu_out *o
 		break;
 	case RECV_SAID_PROBED:
 		r->busy = false;
-		if (d->result)
-			r->alive_ms = r->now_ms;
-		else if (r->record.state == RECV_S_NORMAL && r->now_ms >= least(r->alive_ms + SILENT_MS, give_up_ms(r)))
-			reconnect(r, "the server does not answer", out);
+		probed(r, d->result, d->data ? d->data : "", out);
 		break;
 	case RECV_SAID_SURVEYED:
 		r->busy = false;

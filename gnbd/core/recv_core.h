@@ -66,7 +66,7 @@ enum recv_said {
 	RECV_SAID_NO_OFFER, /* data: the reason; result: 1 when the server lives, and waits for an earlier write */
 	RECV_SAID_LOGGED_IN, /* before either of them; data: the name of the server that has answered the login */
 	RECV_SAID_UNANSWERED, /* connections have ended with a write that had no reply */
-	RECV_SAID_PROBED, /* result: 1 when the server lives */
+	RECV_SAID_PROBED, /* result: 1 when the server lives; data: its name, or "" */
 	RECV_SAID_DETACHED, /* what ATTACH or REFUSE set up has ended, or could not be set up */
 	RECV_SAID_LOOKED, /* result: 1 when requests wait, and no reply has come since the last look */
 	RECV_SAID_GONE, /* the kernel has ended the device */

@@ -24,6 +24,10 @@ static bool same_disk(const struct recv_origin *was, const struct recv_origin *n
 {
 	const struct gnbd_disk_facts *a = &was->disk, *b = &now->disk;
 
+	if (*a->mirror && !strcmp(a->mirror, b->mirror))
+		return now->size >= was->size;
+	if (a->lineage && b->lineage && strcmp(a->mirror, b->mirror))
+		return false;
 	/* A disk may have grown. Without an id, though, the size is what tells it from another. */
 	if (now->size < was->size || (now->size > was->size && !(*a->disk_id && *b->disk_id) && !(*a->uid && *b->uid)))
 		return false;
@@ -54,6 +58,7 @@ bool recv_file_changed(uint64_t record, uint64_t changes, const struct gnbd_disk
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
 {
 	const uint64_t since_us = origin->since_us;
+	const struct gnbd_disk_facts was = origin->disk;
 
 	if (offer->fenced || was_fenced(origin, &offer->origin))
 		return RECV_FENCED;
@@ -61,12 +66,18 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 		return RECV_FILE_CHANGED;
 	if (!offer->exported)
 		return RECV_NOT_EXPORTED;
+	if (was.lineage && offer->origin.disk.lineage && was.lineage != offer->origin.disk.lineage)
+		return RECV_LOSS_ACCEPTED;
 	if (!same_disk(origin, &offer->origin))
 		return RECV_OTHER_DISK;
 	if (dirty && origin->disk.epoch != offer->origin.disk.epoch)
 		return RECV_CACHE_LOST;
 	if (*offer->origin.disk.attachment)
 		*origin = offer->origin;
+	if (was.lineage && !origin->disk.lineage) { /* an export by hand, or of release 1.0.0, must not hide a later loss */
+		origin->disk.lineage = was.lineage;
+		memcpy(origin->disk.mirror, was.mirror, sizeof(was.mirror));
+	}
 	origin->disk.epoch = offer->origin.disk.epoch;
 	origin->disk.file_record = offer->origin.disk.file_record;
 	origin->size = offer->origin.size;

@@ -27,6 +27,7 @@ enum recv_verdict {
 	RECV_FENCED, /* final */
 	RECV_CACHE_LOST, /* final */
 	RECV_FILE_CHANGED, /* final */
+	RECV_LOSS_ACCEPTED, /* final */
 };
 
 /* record, changes: as the import last knew them. */

@@ -58,6 +58,8 @@ static const struct field {
 	FIELD(disk_id, TEXT),
 	FIELD(attachment, TEXT),
 	FIELD(volume, TEXT),
+	FIELD(mirror, TEXT),
+	FIELD(lineage, LARGE),
 	FIELD(server_boot, TEXT),
 	FIELD(bytes, LARGE),
 	FIELD(epoch, LARGE),

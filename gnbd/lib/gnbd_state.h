@@ -27,8 +27,8 @@ struct gnbd_state {
 	char state[24]; /* normal, reconnecting, timed out, fenced, failed */
 	uint32_t version;
 	/* What is behind the device: see struct recv_origin. */
-	char disk_id[33], attachment[33], volume[33], server_boot[64];
-	uint64_t bytes, epoch, file_record, file_changes, fenced_us, since_us;
+	char disk_id[33], attachment[33], volume[33], mirror[33], server_boot[64];
+	uint64_t bytes, epoch, file_record, file_changes, lineage, fenced_us, since_us;
 	/* See struct recv_record. */
 	uint64_t login_ms;
 	bool writes_pending;

@@ -17,6 +17,7 @@
 #include "clu_shell.h"
 #include "clu_store.h"
 #include "gnbd_ask.h"
+#include "gnbd_protect.h"
 #include "serv_aio.h"
 #include "serv_drain.h"
 #include "serv_engine.h"
@@ -104,6 +105,19 @@ static void device_close(void *device)
 	free(d);
 }
 
+/* A node may import a floating export and serve it too. Its write-back then needs this process. */
+static void protect(void)
+{
+	struct clu_buf failed = CLU_BUF_INIT;
+
+	gnbd_protect(&failed);
+	gnbd_lock_memory(true, &failed);
+	if (failed.len)
+		clu_log(CLU_WARNING, "gnbd_serv lacks protection, so do not import its exports on this machine%s",
+			clu_buf_text(&failed));
+	clu_buf_free(&failed);
+}
+
 static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
 {
 	static char reason[256];
@@ -115,6 +129,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 		return NULL;
 	d->s = s;
 	d->loop = loop;
+	protect();
 	(void)signal(SIGCHLD, SIG_IGN); /* serv_flush.h */
 	cfg.uring = !no_uring && serv_aio_uring_works();
 	cfg.drain = serv_drain_open(!cfg.standalone, &text);

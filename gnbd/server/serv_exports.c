@@ -151,6 +151,8 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 /* The id of a partition includes its size (serv_identity.c). */
 static bool known_at_any_size(const struct serv_export *x)
 {
+	if (*x->facts.mirror)
+		return true;
 	return *x->facts.disk_id ? !x->disk.block_device || !serv_sysfs_number(x->disk.dev, "partition") : *x->spec.uid != '\0';
 }
 

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <gnutls/crypto.h>
 #include <linux/btrfs.h>
 #include <linux/btrfs_tree.h>
@@ -20,8 +21,11 @@
 
 #include "clu_path.h"
 #include "clu_random.h"
+#include "gnbd_line.h"
 #include "gnbd_self.h"
 #include "serv_sysfs.h"
+
+#define DRBD_MAJOR 147
 
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
 {
@@ -152,4 +156,39 @@ int serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 		sequence);
 	serv_identity_digest(text, ret->attachment);
 	return volume_id(d, ret->volume);
+}
+
+/* The disks below a device, as they are attached in this boot. */
+static void lower_disks(dev_t dev, const char *boot, struct clu_buf *ret)
+{
+	char pattern[64], number[32];
+	unsigned high, low;
+	glob_t lower = { 0 };
+
+	snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/slaves/*/dev", major(dev), minor(dev));
+	(void)glob(pattern, 0, NULL, &lower);
+	for (size_t i = 0; i < lower.gl_pathc; i++)
+		if (gnbd_line(lower.gl_pathv[i], number, sizeof(number)) && sscanf(number, "%u:%u", &high, &low) == 2)
+			clu_buf_printf(ret, "%s %s %ju ", boot, number, (uintmax_t)serv_sysfs_number(makedev(high, low), "diskseq"));
+	globfree(&lower);
+}
+
+/*
+ * A DRBD device has no id, and is attached anew at each start. A lineage stands for the data of a replicated service on every
+ * node, so the path only has to tell that service's volumes apart. Without one, the disk below is all that is known.
+ */
+void serv_identity_mirror(const struct serv_disk *d, const struct gnbd_spec *spec, struct gnbd_disk_facts *ret)
+{
+	struct clu_buf id = CLU_BUF_INIT;
+
+	ret->lineage = spec->lineage;
+	if (!d->block_device || major(d->dev) != DRBD_MAJOR)
+		return;
+	if (spec->lineage)
+		clu_buf_str(&id, spec->path);
+	else
+		lower_disks(d->dev, ret->boot, &id);
+	if (id.len)
+		serv_identity_digest(clu_buf_text(&id), ret->mirror);
+	clu_buf_free(&id);
 }

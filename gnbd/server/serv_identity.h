@@ -11,6 +11,8 @@
  * 0, or negative errno: volume stays "" since btrfs has refused to tell it.
  */
 int serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret);
+/* After that: fills lineage and mirror. */
+void serv_identity_mirror(const struct serv_disk *d, const struct gnbd_spec *spec, struct gnbd_disk_facts *ret);
 
 /* A digest of the text, as GNBD_ID_MAX hexadecimal digits. */
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1]);

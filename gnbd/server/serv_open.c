@@ -79,6 +79,7 @@ static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_b
 	if (!reserve_disk(e, x, why))
 		return -EBUSY;
 	x->open.volume_error = serv_identity(&x->disk, &x->facts);
+	serv_identity_mirror(&x->disk, &x->spec, &x->facts);
 	memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
 	r = serv_cache_lock(&x->cache, &x->spec, &x->facts, why);
 	if (!r)

@@ -89,7 +89,7 @@ static void filter_answer(struct serv_session *s, struct clu_buf *ret)
 	if (!a)
 		return;
 	for (size_t i = 0; i < a->n_exports; i++) {
-		if (serv_may_know(s, a->exports[i]->name))
+		if (a->complete || serv_may_know(s, a->exports[i]->name))
 			a->exports[n++] = a->exports[i];
 		else
 			protobuf_c_message_free_unpacked(&a->exports[i]->base, NULL);

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "clu_spin.h"
+#include "gnbd_protect.h"
 #include "serv_coalesce.h"
 #include "serv_requests.h"
 
@@ -376,9 +377,9 @@ static void idle(struct reader *r)
 		return;
 	r->silent_s = IDLE_S;
 	serv_requests_release(&r->w);
-	(void)madvise(r->w.out, SERV_OUT_SIZE, MADV_DONTNEED);
+	gnbd_release_pages(r->w.out, SERV_OUT_SIZE);
 	if (r->at == r->end)
-		(void)madvise(r->in, IN_SIZE, MADV_DONTNEED);
+		gnbd_release_pages(r->in, IN_SIZE);
 }
 
 /* The client waits for each answer before it sends the next request. */

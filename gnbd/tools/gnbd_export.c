@@ -27,6 +27,7 @@ struct options {
 	const char *name, *path, *uid, *uid_command;
 	bool cached, readonly, override, json;
 	uint32_t timeout;
+	uint64_t lineage;
 	char *allow[MAX_ALLOW];
 	size_t n_allow;
 };
@@ -50,6 +51,7 @@ static void usage(void)
 	      "  -U[COMMAND]        have COMMAND print the unique id (" DEFAULT_UID_COMMAND ")\n"
 	      "  -O                 with -r, -R: cut off the clients that use the exports\n"
 	      "      --allow ADDR   only clients from ADDRESS or ADDRESS/BITS; may be repeated\n"
+	      "      --lineage N    of a replicated disk: imports go on only with the same number\n"
 	      "      --json         print the list as JSON\n"
 	      "  -q                 print errors only\n"
 	      "  -v                 print more details\n"
@@ -102,6 +104,7 @@ static int do_export(const struct options *o)
 	e.cached = o->cached;
 	e.readonly = o->readonly;
 	e.timeout = o->timeout;
+	e.lineage = o->lineage;
 	e.uid = o->uid ? (char *)o->uid : uid;
 	e.allow = (char **)o->allow;
 	e.n_allow = o->n_allow;
@@ -206,6 +209,8 @@ static void print_exports(const Hawser__GnbdAnswer *a)
 			printf("   timeout : no\n");
 		if (*e->uid)
 			printf("       uid : %s\n", e->uid);
+		if (e->lineage)
+			printf("   lineage : %llu\n", (unsigned long long)e->lineage);
 		for (size_t j = 0; j < e->n_allow; j++)
 			printf("     allow : %s\n", e->allow[j]);
 		if (e->io_error)
@@ -307,6 +312,8 @@ static bool check(const struct options *o, int n_names)
 		flag = o->uid ? "u" : "U";
 	else if (o->n_allow)
 		flag = "-allow";
+	else if (o->lineage)
+		flag = "-lineage";
 	if (gnbd_quiet && gnbd_verbose)
 		gnbd_error("flags -q and -v are not compatible");
 	else if (flag && o->action != 'e')
@@ -331,16 +338,28 @@ static bool check(const struct options *o, int n_names)
 }
 
 enum { OPT_ALLOW = 256,
+	OPT_LINEAGE,
 	OPT_JSON };
 
 static const struct option longs[] = {
 	{ "allow", required_argument, NULL, OPT_ALLOW },
 	{ "json", no_argument, NULL, OPT_JSON },
+	{ "lineage", required_argument, NULL, OPT_LINEAGE },
 	{ "resize", required_argument, NULL, 'g' },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
 	{ NULL, 0, NULL, 0 },
 };
+
+static bool read_lineage(const char *text, uint64_t *ret)
+{
+	errno = 0;
+	*ret = text[strspn(text, "0123456789")] ? 0 : strtoull(text, NULL, 10);
+	if (*ret && !errno)
+		return true;
+	gnbd_error("--lineage takes a positive number of 64 bits, not \"%s\"", text);
+	return false;
+}
 
 /* -1: go on; else end with this code. */
 static int take(struct options *o, int c)
@@ -390,6 +409,9 @@ static int take(struct options *o, int c)
 			o->allow[o->n_allow++] = optarg;
 		else
 			gnbd_error("at most %d addresses can be allowed; use ADDRESS/BITS for a whole network", MAX_ALLOW);
+		break;
+	case OPT_LINEAGE:
+		ok = read_lineage(optarg, &o->lineage);
 		break;
 	case OPT_JSON:
 		o->json = true;

@@ -37,6 +37,7 @@ static void usage(void)
 	      "  -s NODE            fence NODE at the server given by -t\n"
 	      "  -u NODE            allow NODE again at the server given by -t\n"
 	      "  -U NAME            print the unique id that the server has for the import NAME\n"
+	      "      --health SERVER  list each export of the server, with its faults\n"
 	      "      --follow SECONDS  keep the imports as cluster.conf says; for gnbd_import.service\n"
 	      "      --psk-file FILE  write this node's name and key for TLS to FILE, for other NBD clients\n\n"
 	      "  -t SERVER          the server for -s and -u\n"
@@ -58,6 +59,7 @@ static void usage(void)
 enum { OPT_JSON = 256,
 	OPT_PSK,
 	OPT_FOLLOW,
+	OPT_HEALTH,
 	OPT_EXPORT,
 	OPT_CONNECTIONS,
 	OPT_TIMEOUT };
@@ -66,6 +68,7 @@ static const struct option longs[] = {
 	{ "json", no_argument, NULL, OPT_JSON },
 	{ "psk-file", required_argument, NULL, OPT_PSK },
 	{ "follow", required_argument, NULL, OPT_FOLLOW },
+	{ "health", required_argument, NULL, OPT_HEALTH },
 	{ "export", required_argument, NULL, OPT_EXPORT },
 	{ "connections", required_argument, NULL, OPT_CONNECTIONS },
 	{ "timeout", required_argument, NULL, OPT_TIMEOUT },
@@ -102,6 +105,10 @@ static int take(struct options *o, int c)
 	case OPT_PSK:
 		o->psk_file = optarg;
 		ok = gnbd_action(&o->action, 'P');
+		break;
+	case OPT_HEALTH:
+		o->server = optarg;
+		ok = gnbd_action(&o->action, 'H');
 		break;
 	case OPT_FOLLOW:
 		ok = gnbd_number(optarg, 0, 1000000, &o->ready_s) && gnbd_action(&o->action, 'F');
@@ -185,6 +192,8 @@ static int run(struct options *o)
 		return import_all(&o->s, &o->wish);
 	case 'e':
 		return import_names(&o->s, o->json);
+	case 'H':
+		return import_health(&o->s, o->json);
 	case 'c':
 		return import_fenced(&o->s, o->json);
 	case 's':

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "clu_capture.h"
+#include "clu_export.h"
 #include "clu_path.h"
 #include "clu_table.h"
 #include "gnbd_say.h"
@@ -104,14 +105,14 @@ int import_list(bool json)
 		k.pending = reads + writes > 0;
 		if (json)
 			(void)json_array_append_new(list,
-				json_pack("{s:s,s:s,s:i,s:s,s:i,s:b,s:b,s:b,s:s,s:b,s:I,s:i,s:i,s:s}", "name",
+				json_pack("{s:s,s:s,s:i,s:s,s:i,s:b,s:b,s:b,s:s,s:b,s:I,s:i,s:i,s:s,s:b}", "name",
 					all[i].name, "device", device, "minor", (int)all[i].index,
 					"server", all[i].server, "port", (int)all[i].port,
 					"open", k.open, "connected", k.connected, "pending",
 					k.pending, "state", all[i].state, "readonly",
 					all[i].readonly, "sectors", (json_int_t)all[i].sectors,
 					"timeout", (int)all[i].timeout, "connections",
-					(int)all[i].connections, "uid", all[i].uid));
+					(int)all[i].connections, "uid", all[i].uid, "declared", *all[i].declared != 0));
 		else if (!gnbd_quiet)
 			print(&all[i], &k);
 	}
@@ -199,32 +200,51 @@ static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, cons
 	return 0;
 }
 
+static bool may_import(const struct import_server *s, const struct clu_conf *conf, const Hawser__GnbdAnswer *a,
+	const Hawser__GnbdExport *e)
+{
+	const struct clu_export floating = clu_export_find(clu_conf_root(conf), e->name, s->host);
+
+	if (!clu_export_is_safe_for(&floating, s->self.name))
+		gnbd_error("cannot import %s: this node may come to serve that file itself, and could then hang when memory is short; "
+			   "export a block device, or take this node out of the service's domain",
+			e->name);
+	else if (!strcmp(a->server, s->self.name) && (!floating.service || e->cached))
+		gnbd_error("%s is this machine: use the disks themselves; an import of one's own export can lock the machine up",
+			s->host);
+	else
+		return true;
+	return false;
+}
+
 int import_all(struct import_server *s, const struct import_wish *w)
 {
 	Hawser__GnbdAnswer *a = import_ask_list(s);
+	struct clu_buf why = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
 	bool found = false;
 	int code = 0;
 
+	if (a && !s->standalone && clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &why) < 0) {
+		gnbd_error("%s", clu_buf_text(&why));
+		hawser__gnbd_answer__free_unpacked(a, NULL);
+		a = NULL;
+	}
+	clu_buf_free(&why);
 	if (!a)
 		return 1;
-	if (!s->standalone && !strcmp(a->server, s->self.name)) {
-		gnbd_error("%s is this machine: use the disks themselves; an import of one's own export can lock the "
-			   "machine up",
-			s->host);
-		hawser__gnbd_answer__free_unpacked(a, NULL);
-		return 1;
-	}
 	for (size_t i = 0; i < a->n_exports; i++) {
 		if (w->only && strcmp(a->exports[i]->name, w->only))
 			continue;
 		found = true;
-		if (import_one(s, a, a->exports[i], w) > 0)
+		if ((!s->standalone && !may_import(s, conf, a, a->exports[i])) || import_one(s, a, a->exports[i], w) > 0)
 			code = 1;
 	}
 	if (w->only && !found) {
 		gnbd_error("server %s does not export %s", s->host, w->only);
 		code = 1;
 	}
+	clu_conf_unref(conf);
 	hawser__gnbd_answer__free_unpacked(a, NULL);
 	return code;
 }

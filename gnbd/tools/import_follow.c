@@ -10,6 +10,7 @@
 
 #include "clu_capture.h"
 #include "clu_client.h"
+#include "clu_export.h"
 #include "clu_import.h"
 #include "clu_notify.h"
 #include "cman_doc.h"
@@ -20,6 +21,11 @@
 #define RETRY_MS 2000u
 #define IDLE_MS 3600000u
 #define LOCK_START_S 180u
+
+struct round {
+	bool added;
+	bool holds_start; /* something is left to do that does not need this node's rgmanager */
+};
 
 static const char *attr(const struct clu_node *n, const char *name)
 {
@@ -50,14 +56,15 @@ static bool update_timeout(const struct gnbd_state *s, const struct clu_node *im
 }
 
 /* An import that has failed for good is not replaced, since its file system may need a check. True: all is done. */
-static bool apply(const struct clu_conf *conf, struct import_server *s, bool *added)
+static bool apply(const struct clu_conf *conf, struct import_server *s, struct round *round)
 {
 	static struct gnbd_state all[GNBD_MAX_IMPORTS];
 	const unsigned n_all = gnbd_state_all(all, GNBD_MAX_IMPORTS);
-	bool done = true, wanted[GNBD_MAX_IMPORTS] = { false };
+	bool done = true, floating = false, wanted[GNBD_MAX_IMPORTS] = { false };
 
 	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "gnbd/import"); n; n = clu_node_next(n, "import")) {
 		struct import_wish w = { .only = attr(n, "name"), .timeout = (uint32_t)atoi(attr(n, "timeout")) };
+		const struct clu_export e = clu_export_find(clu_conf_root(conf), w.only, attr(n, "server"));
 		unsigned i = 0;
 
 		check_nodes(conf, n);
@@ -68,10 +75,12 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, bool *ad
 		snprintf(w.declared, sizeof(w.declared), "%u %s", w.connections, s->host);
 		while (i < n_all && strcmp(all[i].name, w.only))
 			i++;
-		if (i == n_all && import_all(s, &w))
-			done = false;
+		if (i == n_all && !import_all(s, &w))
+			round->added = true;
+		else if (i == n_all && clu_export_may_run_on(&e, s->self.name))
+			floating = true;
 		else if (i == n_all)
-			*added = true;
+			done = false;
 		else if (!wanted[i] && (wanted[i] = !strcmp(all[i].declared, w.declared)))
 			done &= update_timeout(&all[i], n);
 	}
@@ -81,11 +90,12 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, bool *ad
 		(void)import_remove(all[i].name, false);
 		done = false; /* the next round repeats this, or imports it with its new settings */
 	}
-	return done;
+	round->holds_start = !done;
+	return done && !floating;
 }
 
 /* Prints its errors unless the last round had the same. */
-static bool run_round(struct import_server *s, bool *added)
+static bool run_round(struct import_server *s, struct round *round)
 {
 	static struct clu_buf last;
 	struct clu_buf errors = CLU_BUF_INIT;
@@ -93,7 +103,7 @@ static bool run_round(struct import_server *s, bool *added)
 	bool done;
 
 	gnbd_errors = &errors;
-	done = !cman_doc_get(&conf, CMAN_VALIDATE_FAIL, &errors) && import_identity(s) && apply(conf, s, added);
+	done = !cman_doc_get(&conf, CMAN_VALIDATE_FAIL, &errors) && import_identity(s) && apply(conf, s, round);
 	gnbd_errors = NULL;
 	if (strcmp(clu_buf_text(&errors), clu_buf_text(&last)))
 		fputs(clu_buf_text(&errors), stderr);
@@ -112,17 +122,18 @@ void import_follow(struct import_server *s, uint32_t ready_s)
 	setlinebuf(stdout);
 	for (bool ready = false;;) {
 		struct clu_buf news = CLU_BUF_INIT;
-		bool added = false, done;
+		struct round round = { .holds_start = true };
+		bool done;
 		int r;
 
 		if (!ccsd && (clu_client_connect("ccsd", RETRY_MS, 0, &ccsd) || clu_client_subscribe(ccsd, RETRY_MS)))
 			ccsd = clu_client_close(ccsd);
-		done = ccsd && run_round(s, &added);
+		done = ccsd && run_round(s, &round);
 		/* lvmlocks.service has started without the volume groups on a late disk. */
-		if (ready && added && clu_capture(lock_start, LOCK_START_S, NULL, NULL))
+		if (ready && round.added && clu_capture(lock_start, LOCK_START_S, NULL, NULL))
 			gnbd_error("the shared volume groups are not started: systemctl restart lvmlocks");
-		if (!ready && (done || nbd_now_ms() >= ready_ms)) {
-			if (!done)
+		if (!ready && (!round.holds_start || nbd_now_ms() >= ready_ms)) {
+			if (round.holds_start)
 				gnbd_error("the start goes on without %s, which is tried again", ccsd ? "an import" : "ccsd");
 			ready = !clu_notify("READY=1");
 		}

@@ -34,7 +34,8 @@ static int ask(struct import_server *s, const Hawser__GnbdRequest *q, unsigned d
 {
 	struct gnbd_remote r;
 	bool answered = false;
-	int e = gnbd_remote_open(&r, s->host, s->port, &s->self.id, IMPORT_DEADLINE_MS, why);
+	const unsigned connect_ms = deadline_ms < IMPORT_DEADLINE_MS ? deadline_ms : IMPORT_DEADLINE_MS;
+	int e = gnbd_remote_open(&r, s->host, s->port, &s->self.id, connect_ms, why);
 
 	if (e < 0)
 		return 1;
@@ -134,6 +135,58 @@ int import_names(struct import_server *s, bool json)
 			printf("%s\n", e->name);
 	}
 	return end_list(a, all, json);
+}
+
+static const char *health_text(const Hawser__GnbdExport *e)
+{
+	if (e->gone)
+		return "its disk is gone or was truncated";
+	if (e->io_error)
+		return strerror((int)e->io_error);
+	if (e->outdated)
+		return "it does not match cluster.conf";
+	return e->invalid ? "it is being opened or removed" : "ok";
+}
+
+static void print_health_json(const Hawser__GnbdAnswer *a, const char *error)
+{
+	json_t *exports = a ? json_array() : NULL, *all;
+
+	for (size_t i = 0; a && i < a->n_exports; i++) {
+		const Hawser__GnbdExport *e = a->exports[i];
+
+		(void)json_array_append_new(exports,
+			json_pack("{s:s,s:b,s:b,s:b,s:b,s:s*}", "name", e->name, "declared", e->declared, "invalid", e->invalid,
+				"gone", e->gone, "outdated", e->outdated, "io_error",
+				e->io_error ? strerror((int)e->io_error) : NULL));
+	}
+	if (a)
+		all = json_pack("{s:o,s:b}", "exports", exports, "complete", a->complete);
+	else
+		all = json_pack("{s:o}", "error", clu_json_text(error));
+	clu_json_print(stdout, all);
+	json_decref(all);
+}
+
+int import_health(struct import_server *s, bool json)
+{
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	struct clu_buf why = CLU_BUF_INIT;
+	Hawser__GnbdAnswer *a = NULL;
+	int code;
+
+	q.verb = (char *)"list";
+	q.override = true;
+	code = ask(s, &q, IMPORT_HEALTH_MS, &a, &why);
+	if (json)
+		print_health_json(a, clu_buf_text(&why));
+	else if (code)
+		gnbd_error("%s", clu_buf_text(&why));
+	for (size_t i = 0; a && !json && i < a->n_exports; i++)
+		printf("%s: %s\n", a->exports[i]->name, health_text(a->exports[i]));
+	hawser__gnbd_answer__free_unpacked(a, NULL);
+	clu_buf_free(&why);
+	return code;
 }
 
 int import_fenced(struct import_server *s, bool json)

@@ -9,6 +9,7 @@
 
 #define IMPORT_EXIT_SERVER 2 /* the server was reached, and has not done it */
 #define IMPORT_DEADLINE_MS 10000
+#define IMPORT_HEALTH_MS 1500 /* for each of two steps; clustat waits 4 s */
 #define IMPORT_FENCE_MS 60000 /* the node's last requests are waited for */
 
 struct import_server {
@@ -22,6 +23,7 @@ struct import_server {
 bool import_identity(struct import_server *s);
 
 int import_names(struct import_server *s, bool json); /* -e */
+int import_health(struct import_server *s, bool json);
 int import_fenced(struct import_server *s, bool json); /* -c */
 int import_fence(struct import_server *s, const char *node, bool fence); /* -s, -u */
 int import_uid(struct import_server *s, const char *name); /* -U */

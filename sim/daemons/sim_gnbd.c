@@ -154,6 +154,7 @@ static void logged_in(struct sim_world *w, unsigned server, unsigned client, con
 	case RECV_OTHER_DISK:
 	case RECV_CACHE_LOST:
 	case RECV_FILE_CHANGED:
+	case RECV_LOSS_ACCEPTED:
 		break;
 	}
 }

@@ -16,7 +16,7 @@ from unittest import mock
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, PORT, await_log, await_start, await_write, connect, connect_from,
+from gnbd_server import (FOLDER, MIB, PORT, await_log, await_start, await_write, connect, connect_from, disk_facts,
                          disk_that_can_hang, disk_that_fills_up, drain, export, fails, flusher, flushers, hanging,
                          image, import_that_has_flushed, logged, login, loop, lose_a_write, records, refusal, run,
                          run_tests, server, until)
@@ -61,6 +61,16 @@ def test_resource_takes_over_only_an_export_with_its_access():
         done = run_agent("start", path, readonly="1", allow="127.0.0.9 ::1")
         assert done.returncode == 0 and b"is cached" in done.stderr
         assert agent("start", path, readonly="1", allow="::1") == 1 and agent("start", path, allow="127.0.0.9 ::1") == 1
+
+
+def test_resource_tells_imports_the_lineage_of_its_service():
+    path = image("mirrored")
+    with server():
+        assert agent("start", path, RGMANAGER_lineage="1x") == 1
+        assert agent("start", path, RGMANAGER_lineage="1798761600000000") == 0
+        assert disk_facts("x")[13] == 1798761600000000
+        assert agent("status", path, RGMANAGER_lineage="1798761600000000") == 0 and agent("status", path) == 0
+        assert agent("status", path, RGMANAGER_lineage="1798761600000001") == 1
 
 
 def test_resource_warns_of_a_replaced_file():

@@ -387,6 +387,41 @@ until [ -s written ]; do sleep 2; done
     assert after == before
 
 
+@BY_HAND
+def test_node_inherits_its_export_without_free_memory(boot, tmp_path):
+    """Dirty pages are at their limit, and only this machine's server can clean them. A process takes the rest."""
+    disk = str(tmp_path / "disk")
+    subprocess.run(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0", disk, "200M"], check=True)
+    node = boot(9, memory=256, disks=[disk])
+    try:
+        give_key(node, node)
+        node.sh(BEGIN % (STAGE, "") + """
+sed -i 's,</cluster>,<rm><service name="s"><gnbd_export name="disk" device="/run/file"/></service></rm>&,' \\
+    /etc/cluster/cluster.conf
+modprobe -a nbd ext4
+gnbd_serv -n --psk-file /run/one.psk && gnbd_export -q -e disk -d /dev/vda -t 900 || fail "export"
+gnbd_import -i 127.0.0.1 2>&1 | grep "may come to serve that file" || fail "an import of its own file"
+sed -i s,/run/file,/dev/vda, /etc/cluster/cluster.conf
+gnbd_import -q -i 127.0.0.1 && mkdir m && mount -o commit=3600 /dev/gnbd/disk m || fail "import"
+cd /proc/sys/vm; echo 0 >dirty_writeback_centisecs
+echo 32000000 >dirty_bytes; echo 30000000 >dirty_background_bytes; cd /run
+echo first >m/file && sync && gnbd_export -q -O -r disk || fail "the export's end"
+p=/proc/$(pid_of gnbd_serv); faults=$(cut -d' ' -f12 $p/stat)
+(yes "$(seq 1000)" | head -c 80M >>m/file; echo $? >written) >/dev/null 2>&1 &
+until_true '[ $(sed -n "s/^Dirty:\\(.*\\)kB/\\1/p" /proc/meminfo) -gt 20000 ]'
+(echo 1000 >/proc/self/oom_score_adj; until [ -s written ]; do tail /dev/zero; sleep 3; done) >/dev/null 2>&1 &
+until_true 'grep -q "^oom_kill [1-9]" /proc/vmstat'
+until_true 'gnbd_export -q -e disk -d /dev/vda -t 900'
+until [ -s written ]; do sleep 2; done
+[ "$(cat written)" = 0 ] && umount m || fail "the file"
+[ "$(cut -d' ' -f12 $p/stat) $(cat $p/oom_score_adj)" = "$faults -1000" ] || fail "the server's protection"
+""", timeout=1200)
+    finally:
+        node.kill()
+    subprocess.run(["bash", "-c", 'e2fsck -fn "$0" && debugfs -R "cat /file" "$0" | '
+                    'cmp - <(echo first; yes "$(seq 1000)" | head -c 80M)', disk], check=True)
+
+
 def test_read_only(sh):
     assert "Readonly : Yes" in sh("""
 serve

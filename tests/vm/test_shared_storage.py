@@ -178,8 +178,9 @@ def test_killed_lvmlockd_starts_again_once_its_volumes_are_inactive(site):
     site.works()
 
 
-def test_stopped_server_is_a_problem_on_its_own_node(site):
+def test_stopped_server_is_a_problem_on_each_node(site):
     site.type([("n1", "systemctl stop gnbd_serv && clustat --problems | grep 'n1 does not export data'"),
+               ("n2", "until clustat --problems | grep 'n1 does not export data'; do sleep 3; done"),
                ("n1", "systemctl start gnbd_serv")])
     site.works()
     site.type([("all", "! clustat --problems | grep -E '(im|ex)port'")])
@@ -188,6 +189,25 @@ def test_stopped_server_is_a_problem_on_its_own_node(site):
 def test_new_timeout_reaches_an_import_in_use(site):
     site.type([("n1", "sed -i s/1000000/999999/ disk.xml && ccs_tool put disk.xml"),
                ("n2", "until gnbd_monitor | grep 999999; do sleep 2; done")])
+
+
+def test_daily_tasks_and_then_a_restart_of_the_server(site):
+    for command in ("clusvcadm -r web", "clusvcadm -d web && clusvcadm -e web",
+                    "clusvcadm --drain n2 --wait && clusvcadm --undrain n2",
+                    "ccs_tool set service:web recovery=restart && ccs_tool history",
+                    """echo '<service name="mail"><ip address="10.78.0.201/24"/></service>' | ccs_tool put -""",
+                    "ccs_tool remove service:mail", "ccs_tool maintenance on", "ccs_tool maintenance off",
+                    "cman_tool keygen /etc/cluster/keys/second.key",
+                    "cp -p /etc/cluster/keys/* $top/n2/etc/cluster/keys",
+                    r"""EDITOR="sed -i 's,<cman ,&keyfile=\"/etc/cluster/keys/second.key\" ,'" ccs_tool edit -y""",
+                    "ccs_tool backup /run/cluster.tar.gz && ccs_tool restore -y /run/cluster.tar.gz",
+                    "systemctl restart gnbd_serv"):
+        site.type([("n1", command)])
+    site.works()
+
+
+def test_survival_counts_the_services_on_the_export(site):
+    site.type([("all", "until clustat --survival | grep 'web.*disk data'; do sleep 5; done")])
 
 
 def test_growth(site):

@@ -200,7 +200,6 @@ static void n2_is_missing_at_the_start(struct world *w)
 	said(w, GNBD_SAID_CUT, asked(w, GNBD_ASK_SUSPEND)->u.device.id, 1, NULL, 0);
 	assert_int_equal(reported(w), 7);
 	assert_int_equal(log_import_in(w, "new", 1, NULL), -EAGAIN);
-	assert_int_equal(log_import_in(w, "old", 0, NULL), -EAGAIN);
 }
 
 static void test_late_join_is_no_fence(void **state)
@@ -217,7 +216,6 @@ static void test_late_join_is_no_fence(void **state)
 	assert_non_null(asked(&w, GNBD_ASK_ALLOW));
 	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
 	assert_true(!l.fenced && !l.fenced_us);
-	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
 	end(&w);
 }
 

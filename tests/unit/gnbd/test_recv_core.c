@@ -80,6 +80,33 @@ static void test_other_disk(void **state)
 	assert_int_equal(judge(was, o, false), RECV_RESUME);
 }
 
+static void test_mirror(void **state)
+{
+	struct recv_origin was = { .server = "n1", .disk = { .attachment = "a1", .boot = "b1" }, .size = 4096 };
+	struct recv_offer o = { .origin = was, .exported = true };
+	const struct recv_offer old_release = { .origin = { "n2", { .attachment = "c", .boot = "b2" }, 8192 }, .exported = true };
+
+	/* The server is upgraded. Then the device is restarted, and grows. */
+	strcpy(o.origin.disk.mirror, "M");
+	o.origin.disk.lineage = 5;
+	assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
+	strcpy(o.origin.disk.attachment, "a2");
+	o.origin.size = 8192;
+	assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
+	o.origin.size = 4096;
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	o.origin.size = 8192;
+	assert_int_equal(recv_resume(&was, &old_release, false), RECV_RESUME);
+	assert_int_equal(judge(was, o, false), RECV_RESUME);
+	o.origin.disk.lineage = 6;
+	assert_int_equal(judge(was, o, false), RECV_LOSS_ACCEPTED);
+	o.origin.disk.lineage = 5;
+	strcpy(o.origin.disk.mirror, "N");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	strcpy(o.origin.disk.mirror, "");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+}
+
 static void test_file_that_was_changed(void **state)
 {
 	/* The export moves to a server of an earlier release, or of this one, and back. */
@@ -270,6 +297,19 @@ static void test_failure_is_final(void **state)
 	}
 }
 
+static void test_address_moves_without_a_reset(void **state)
+{
+	const struct recv_record record = { .origin = first };
+	struct world w = { .core = recv_core_new("disk", &record, true), .out = clu_out_new(), .now = 1000 };
+
+	step(&w, (struct clu_event){ .type = CLU_EV_START });
+	said(&w, RECV_SAID_PROBED, 1, "n1");
+	assert_int_equal(w.saved, RECV_S_NORMAL);
+	said(&w, RECV_SAID_PROBED, 1, "n2");
+	assert_int_equal(w.saved, RECV_S_RECONNECTING);
+	end(&w);
+}
+
 static int request(struct world *w, const char *text, uint32_t uid)
 {
 	step(w, (struct clu_event){ .type = CLU_EV_REQUEST, .u.request = { .uid = uid, .data = text, .len = strlen(text) } });
@@ -321,7 +361,7 @@ static struct recv_survey hung_server(void)
 	static Hawser__FencedNode *nodes = &node;
 	static Hawser__FencedDone *dones = &done;
 
-	node = (Hawser__FencedNode){ .nodeid = 1, .name = (char *)"n1" };
+	node = (Hawser__FencedNode){ .nodeid = 1, .name = (char *)"n1", .heard_ms = UINT64_MAX };
 	done = (Hawser__FencedDone){ .nodeid = 1, .how = (char *)"agent", .wall_us = UINT64_MAX }; /* by a wrong clock */
 	news = (Hawser__FencedNews){ .nodeid = 2, .nodes = &nodes, .done = &dones };
 	news.joined = news.quorate = true;
@@ -458,6 +498,8 @@ int main(void)
 		cmocka_unit_test(test_file_in_a_snapshot),
 		cmocka_unit_test(test_lost_cache),
 		cmocka_unit_test(test_other_disk),
+		cmocka_unit_test(test_mirror),
+		cmocka_unit_test(test_address_moves_without_a_reset),
 		cmocka_unit_test(test_file_that_was_changed),
 		cmocka_unit_test(test_fence_that_was_lifted),
 		cmocka_unit_test(test_requests_wait_while_the_server_lives),

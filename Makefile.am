@@ -80,6 +80,8 @@ include agents/lvs/local.mk
 include admin/local.mk
 include admin/hawser/local.mk
 include conf/local.mk
+include conf/selinux/local.mk
+include rpm/local.mk
 include doc/guide/local.mk
 include tests/unit/local.mk
 include sim/local.mk
@@ -89,6 +91,12 @@ if WITH_CONSOLE
 include console/local.mk
 endif
 include tests/demo.mk
+
+# Only the C unit tests. They need no package but those of the build.
+check-unit:
+	@units=`printf '%s\n' $(check_PROGRAMS) $(TESTS) | sort | uniq -d | xargs` && \
+		$(MAKE) check TESTS="$$units" check_PROGRAMS="$$units" noinst_PROGRAMS=
+.PHONY: check-unit
 
 # "check" is a target of make as well, so it cannot stand in EXTRA_DIST.
 dist-hook:

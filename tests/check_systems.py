@@ -26,7 +26,7 @@ SYSTEMS = {
     "admin": [r"admin", r"survival", r"rehearsal", r"test_cman_(check|tool_report)"],
     "console": [r"console"],
     "install": [r"units", r"systemd", r"upgrade", r"test_(boots|guide|demo|install|packages|platforms|releases|source)",
-                r"test_(arguments|completion|progress|site_files)"],
+                r"test_(arguments|completion|progress|rpm|selinux|site_files)"],
     "life": [r"life", r"peers", r"test_(chaos|endurance)"],
     "harness": [r"/sim", r"test_lab_", r"test_(check|kernel|layout)"],
 }

@@ -9,6 +9,7 @@
 #   demo    that, what the product needs, and what the lab needs (hawser-lab)
 #   tests   that, and what tests outside the VM tier need (<!nocheck>, hawser-tests)
 #   vm      what the VM tier and the console's tests need besides (Suggests of hawser-tests)
+#   release what the builds for other platforms need besides (Recommends of hawser-tests)
 #   database  what ./demo --database needs besides (Suggests of hawser-lab)
 house_packages() {
 	awk -v set="$1" '
@@ -17,6 +18,8 @@ house_packages() {
 		/^[A-Z][A-Za-z-]*:/ {
 			if (set == "vm")
 				on = package == "hawser-tests" && /^Suggests:/
+			else if (set == "release")
+				on = package == "hawser-tests" && /^Recommends:/
 			else if (set == "database")
 				on = package == "hawser-lab" && /^Suggests:/
 			else

@@ -193,6 +193,13 @@ static int forget(const struct ip_params *p)
 	return OCF_SUCCESS;
 }
 
+static bool is_no_address(const char *text)
+{
+	struct hwip_addr ignored;
+
+	return *text && hwip_parse(text, AF_UNSPEC, &ignored, why, sizeof(why)) < 0;
+}
+
 static int do_stop(struct hwip *h, const struct ip_params *p)
 {
 	int r = hwip_find(h, &p->address, NULL, NULL, why, sizeof(why));
@@ -339,6 +346,9 @@ static int run_action(const char *name)
 			"meta-data or validate-all", name);
 		return complain(OCF_ERR_UNIMPLEMENTED);
 	}
+	/* What is no address was never started, and a failed stop could get the node fenced. */
+	if (actions[i].run == do_stop && from_env("address") && is_no_address(from_env("address")))
+		return OCF_SUCCESS;
 	if (ip_params_read(from_env, &p, why, sizeof(why)) < 0)
 		return complain(OCF_ERR_ARGS);
 	if (hwip_open(&h, why, sizeof(why)) < 0)

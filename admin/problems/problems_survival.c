@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Would the cluster survive the loss of each node? By the votes, the last fence_check, and rgmanager's outlook. */
+#include "clu_preflight.h"
 #include "problems_parts.h"
 
 #define MOST_NAMES 5
@@ -10,19 +11,66 @@ enum answer { NO,
 
 static const char *const words[] = { "no", "unknown", "yes" };
 
+static void active_twice(struct problems *p, const json_t *finding, const char *owner)
+{
+	const char *node = text_of(finding, "node"), *name = text_of(finding, "service");
+	json_t *f = problem_add(p, PROBLEM_FAULT, "active-twice", ABOUT("service", name, "node", node),
+		"%s runs on %s, and a part of it also on %s", name, owner, node);
+
+	problem_cause(f, "%s", text_of(finding, "why"));
+	problem_remedy(f, "on %s: %s", node, text_of(finding, "remedy"));
+}
+
 /* The service may have moved to that node since the check. */
 static void stray(struct problems *p, const json_t *finding)
 {
+	const json_t *s = problems_find(p->services, "name", text_of(finding, "service"));
+
+	if (text_is(s, "state_name", "started") && !text_is(s, "owner", text_of(finding, "node")))
+		active_twice(p, finding, text_of(s, "owner"));
+}
+
+/* In maintenance mode: the node has more or less of the service than the table shows. */
+static bool is_presence(const json_t *finding)
+{
+	return text_is(finding, "file", CLU_FOUND_ALL) || text_is(finding, "file", CLU_FOUND_PART) ||
+	       text_is(finding, "file", CLU_FOUND_NOTHING);
+}
+
+/* Another node that has all of the service; "": none. An owner that has all reports nothing. */
+static const char *also_runs_on(const struct problems *p, const char *name, const char *node)
+{
+	const char *owner = text_of(problems_find(p->services, "name", name), "owner");
+	const json_t *o;
+
+	EACH(o, GET(p->outlook, "findings")) {
+		if (!is_presence(o) || !text_is(o, "service", name))
+			continue;
+		if (text_is(o, "file", CLU_FOUND_ALL) && !text_is(o, "node", node))
+			return text_of(o, "node");
+		if (text_is(o, "node", owner))
+			owner = "";
+	}
+	return is_set(problems_find(GET(p->outlook, "nodes"), "name", owner), "checked") ? owner : "";
+}
+
+static void presence(struct problems *p, const json_t *finding)
+{
 	const char *node = text_of(finding, "node"), *name = text_of(finding, "service");
-	const json_t *s = problems_find(p->services, "name", name);
+	const char *other = *text_of(finding, "remedy") ? also_runs_on(p, name, node) : "";
+	const char *verb = text_is(finding, "file", CLU_FOUND_ALL) ? "runs" : "runs in part";
 	json_t *f;
 
-	if (!text_is(s, "state_name", "started") || text_is(s, "owner", node))
+	if (!*text_of(GET(p->state, "cluster"), "maintenance"))
 		return;
-	f = problem_add(p, PROBLEM_FAULT, "active-twice", ABOUT("service", name, "node", node),
-		"%s runs on %s, and a part of it also on %s", name, text_of(s, "owner"), node);
+	if (*other) {
+		active_twice(p, finding, other);
+		return;
+	}
+	f = problem_add(p, PROBLEM_NOTICE, "changed-by-hand", ABOUT("service", name, "node", node), "%s %s on %s", name,
+		text_is(finding, "file", CLU_FOUND_NOTHING) ? "does not run" : verb, node);
 	problem_cause(f, "%s", text_of(finding, "why"));
-	problem_remedy(f, "on %s: %s", node, text_of(finding, "remedy"));
+	problem_remedy(f, "at the end of maintenance mode it stays where all of it runs, and is stopped on the other nodes");
 }
 
 static void findings(struct problems *p)
@@ -40,6 +88,10 @@ static void findings(struct problems *p)
 		const char *const *about = *service ? ABOUT("service", service, "node", node) : ABOUT("node", node);
 		json_t *f;
 
+		if (is_presence(item)) {
+			presence(p, item);
+			continue;
+		}
 		/* It starts nowhere until an operator enables it. */
 		if (text_is(problems_find(p->services, "name", service), "state_name", "disabled"))
 			continue;

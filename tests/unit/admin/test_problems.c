@@ -30,6 +30,10 @@
 #define STRAY "'outlook':{'findings':[{'service':'service:web','node':'n2','why':'a','remedy':'b','file':'the unit c'}]}"
 #define STEP(verb, argument) "'actions':[{'verb':'" verb "','arguments':['" argument "']}]"
 #define WAITS(verb, argument) "'state_name':'stopped','waits_for':'x','remedy':'y'," STEP(verb, argument)
+#define FOUND(node, much) "{'service':'service:web','node':'" node "','why':'a','remedy':'umount b','file':'" much " of it'}"
+#define BY_HAND(findings) \
+	"{'outlook':{'findings':[" findings "]}," \
+	"'cluster':{'maintenance':'on;','services':[{'name':'service:web','state_name':'started','owner':'n1'}]}}"
 #define AT_RISK "Quorum would not survive the loss of a node"
 
 static const char *const sound[] = {
@@ -131,6 +135,9 @@ static void each_state_has_its_problems(void **state)
 			"n2 could not run web" },
 		{ "{'outlook':{'findings':[{'node':'n2','file':'the cluster key /k','differs_from':'n1'}]}}",
 			"n2 has another cluster key than n1" },
+		{ BY_HAND(FOUND("n2", "a part")), "web runs on n1, and a part of it also on n2|The cluster is in maintenance mode" },
+		{ BY_HAND(FOUND("n1", "nothing") "," FOUND("n2", "a part")),
+			"The cluster is in maintenance mode|web does not run on n1|web runs in part on n2" },
 		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n1'") "}", "web runs on n1, and a part of it also on n2" },
 		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n2'") "}", "" },
 		{ "{'outlook':{'unanswered':true}}", "A member has not answered the preflight check" },

@@ -378,6 +378,9 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	} else if (stop) {
 		w->observer->stop(w, node, end->resource, run->id);
 		run_stop(w, node, end, *took_us, luck);
+		/* Odd nodes demote as PostgreSQL does, and even ones as DRBD. */
+		if (!end->exit_code && node % 2 && strcmp(run->argv[1], "demote") == 0)
+			snprintf(end->output, sizeof(end->output), "restarts: yes\n");
 	} else if (strcmp(op, "migrate") == 0) {
 		end->migrate_to = named(w, run->argv[2]);
 		end->exit_code = end->migrate_to ? end->exit_code : 1;

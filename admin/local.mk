@@ -10,13 +10,14 @@ libadmin_la_CPPFLAGS = $(ADMIN_CPPFLAGS)
 libadmin_la_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
 libadmin_la_SOURCES = \
 	admin/collect/admin_json.h admin/collect/collect.h admin/collect/collect.c admin/collect/status_alerts.c \
+	admin/collect/status_console.c admin/collect/status_disks.c \
 	admin/collect/status_imports.c admin/collect/status_outlook.c admin/collect/status_outsiders.c \
 	admin/collect/status_parts.h admin/collect/status_parts.c fenced/tools/fence_tool_ls.c
 libadmin_la_SOURCES += \
 	admin/problems/problems_alerts.c admin/problems/problems_causes.c admin/problems/problems_print.c \
 	admin/problems/problems.h admin/problems/problems.c admin/problems/problems_cluster.c admin/problems/problems_parts.h \
 	admin/problems/problems_replicas.c admin/problems/problems_routers.c admin/problems/problems_services.c \
-	admin/problems/problems_survival.c
+	admin/problems/problems_exports.c admin/problems/problems_survival.c
 libadmin_la_SOURCES += \
 	admin/check/cman_check.h admin/check/cman_check.c admin/check/cman_check_agents.c admin/check/cman_check_cluster.c \
 	admin/check/cman_check_conf.c admin/check/cman_check_fence.c admin/check/cman_check_firewall.c \

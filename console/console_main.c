@@ -16,6 +16,7 @@
 #include "console_front.h"
 #include "console_job.h"
 #include "console_keys.h"
+#include "status_parts.h"
 
 static const char usage[] = "Usage: hawser-console [OPTION]...\n"
 			    "Serves the web console and the metrics of this node over HTTPS. Stays in the foreground.\n"
@@ -57,6 +58,21 @@ static int fail(struct clu_buf *why)
 	fprintf(stderr, "hawser-console: %s\n", clu_buf_text(why));
 	clu_buf_free(why);
 	return 1;
+}
+
+/* They are read only once, so the list of problems has to tell of a change. */
+static void record_files(const struct console_settings *s)
+{
+	char own[PATH_MAX], token[PATH_MAX];
+	int r;
+
+	snprintf(own, sizeof(own), "%s/console.pem", clu_path(CLU_PATH_STATE));
+	snprintf(token, sizeof(token), "%s/metrics.token", clu_path(CLU_PATH_STATE));
+	r = status_console_record(
+		(const char *[]){ s->file, *s->certificate ? s->certificate : own, *s->key ? s->key : own, token, NULL });
+	if (r < 0)
+		fprintf(stderr, "hawser-console: a change of its files will not be reported: %s/console.files: %s\n",
+			clu_path(CLU_PATH_RUN), strerror(-r));
 }
 
 static int serve(struct console_settings *settings, const char *page)
@@ -104,6 +120,7 @@ static int serve(struct console_settings *settings, const char *page)
 	/* After the fork, so that the front never holds it. */
 	if (console_keys_metrics_token(token, &why) < 0)
 		return fail(&why);
+	record_files(settings);
 	fprintf(stderr, "hawser-console: port %u, certificate with SHA-256 fingerprint %s\n", settings->port,
 		settings->fingerprint);
 	return console_broker(pair[0], settings, token);

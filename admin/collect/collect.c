@@ -104,6 +104,16 @@ static json_t *read_imports(struct collector *c)
 	return imports;
 }
 
+static json_t *read_disks(struct collector *c)
+{
+	const struct cman_member *own = cman_info_own(c->info);
+	json_t *members = cman_json_nodes(c->info, &(struct cman_nodes_opts){ 0 });
+	json_t *disks = status_disks(members, own ? own->name : "");
+
+	json_decref(members);
+	return disks;
+}
+
 static json_t *read_pulse(struct collector *c)
 {
 	return clu_running("pulse") ? status_pulse(c->why) : json_null();
@@ -151,6 +161,8 @@ static const struct part {
 	{ "locks", .argv = { "dlm_tool", "ls", "--json" }, .daemon = "dlmd" },
 	{ "exports", .argv = { "gnbd_export", "--json" }, .daemon = "gnbd_serv" },
 	{ "imports", .read = read_imports },
+	{ "disks", .read = read_disks, .for_root = true },
+	{ "console_files", .get = status_console, .without_cluster = true, .for_root = true },
 	{ "alerts", .get = status_alerts, .for_root = true },
 	{ "routers", .get = status_routers, .without_cluster = true, .for_root = true },
 	{ "pulse", .read = read_pulse, .without_cluster = true, .for_root = true },

@@ -10,11 +10,29 @@
 #include "problems_parts.h"
 #include "status_parts.h"
 
+/* gnbd_import --follow replaces one that nobody uses. */
+static void mark_outdated(json_t *import, const struct clu_node *n, const char *self)
+{
+	if (!is_set(import, "declared") || !is_set(import, "open"))
+		return;
+	for (; n; n = clu_node_next(n, "import")) {
+		const char *name = clu_node_attr(n, "name"), *server = clu_node_attr(n, "server");
+
+		if (name && server && text_is(import, "name", name) && text_is(import, "server", server) &&
+			(!self || clu_import_is_for(n, self)))
+			return;
+	}
+	json_object_set_new(import, "outdated", json_true());
+}
+
 static void add_declared(json_t *all, const struct clu_conf *conf, struct clu_buf *why)
 {
 	const struct clu_node *n = clu_node_path(clu_conf_root(conf), "gnbd/import");
 	const char *self = n ? cman_name_own(conf, NULL, why) : NULL;
+	json_t *import;
 
+	EACH(import, all)
+		mark_outdated(import, n, self);
 	for (; self && n; n = clu_node_next(n, "import")) {
 		const char *name = clu_node_attr(n, "name"), *server = clu_node_attr(n, "server");
 		bool local = server && !strcmp(server, self);

@@ -15,6 +15,13 @@ json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
 /* gnbd_import --json, and those of cluster.conf that this node lacks (state "missing") or serves ("local"). NULL: failed. */
 json_t *status_imports(void);
+/*
+ * For root. "exports": [{name, servers and users as keys, service | imported, multipath}]; "servers": gnbd_import --health of
+ * the other members, by name; "clashes": the iSCSI disks with another one's id.
+ */
+json_t *status_disks(const json_t *members, const char *self);
+json_t *status_console(void); /* for root: the files that have changed since the running console recorded them */
+int status_console_record(const char *const *files); /* in the console's main process; 0 or negative errno */
 json_t *status_alerts(void); /* {"missing": hawser-alertd is needed, and does not answer; "failing": [{name, error}]} */
 json_t *status_unsent(void); /* the ids of the members whose cluster.conf was edited, and not sent */
 /* For root: [{name, other_key}] of the absent nodes that answer. Takes a quarter of a second if a node is off. */

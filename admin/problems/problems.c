@@ -139,6 +139,7 @@ json_t *problems_judge(const json_t *state)
 	problems_of_nodes(&p);
 	problems_of_services(&p);
 	problems_of_replicas(&p);
+	problems_of_disks(&p);
 	survival = problems_of_survival(&p);
 	problems_of_alerts(&p);
 	problems_of_pair(&p);

@@ -19,89 +19,16 @@ static void daemon_down(struct problems *p, const char *node, const char *daemon
 	clu_finding_action(f, CLU_DO_READ_LOG, node);
 }
 
-static void failing_exports(struct problems *p, const char *node, const json_t *exports)
+static void outdated_console(struct problems *p, const char *node, const json_t *files)
 {
-	const json_t *e;
+	const json_t *file;
 
-	EACH(e, exports) {
-		json_t *f;
+	EACH(file, files) {
+		json_t *f = problem_add(p, PROBLEM_WARNING, "console-outdated", ABOUT("node", node),
+			"The console of %s runs with former settings or keys", node);
 
-		if (!is_set(e, "gone") && !GET(e, "io_error"))
-			continue;
-		f = problem_add(p, PROBLEM_FAULT, "export-errors", ABOUT("node", node, "export", text_of(e, "name")),
-			"The export %s of %s fails requests", text_of(e, "name"), node);
-		if (is_set(e, "gone"))
-			problem_cause(f, "%s is gone, or was truncated", text_of(e, "path"));
-		else
-			problem_cause(f, "%s has reported within the last hour: %s", text_of(e, "path"), text_of(e, "io_error"));
-		problem_remedy(f, "run dmesg and gnbd_export on %s, and check the disk and its data", node);
-	}
-}
-
-static void outdated_exports(struct problems *p, const char *node, const json_t *exports)
-{
-	const json_t *e;
-
-	EACH(e, exports) {
-		const char *name = text_of(e, "name");
-		json_t *f;
-
-		if (!is_set(e, "outdated"))
-			continue;
-		f = problem_add(p, PROBLEM_FAULT, "export-outdated", ABOUT("node", node, "export", name),
-			"The export %s of %s does not match cluster.conf", name, node);
-		if (is_set(e, "declared")) {
-			problem_cause(f, "clients still use %s by the former <export>, and may lose it when they reconnect",
-				text_of(e, "path"));
-			problem_remedy(f, "undo the change, or unmount and remove the imports that gnbd_export -L lists on %s", node);
-		} else {
-			problem_cause(f, "%s was exported by hand, with other settings", text_of(e, "path"));
-			problem_remedy(f, "correct the <export>, or remove its imports and run gnbd_export -r %s on %s", name, node);
-		}
-	}
-}
-
-static void missing_exports(struct problems *p, const char *node, const json_t *imports, const json_t *exports)
-{
-	const json_t *i;
-
-	EACH(i, imports) {
-		json_t *f;
-
-		if (!text_is(i, "state", "local") || problems_find(exports, "name", text_of(i, "name")))
-			continue;
-		f = problem_add(p, PROBLEM_FAULT, "export-missing", ABOUT("node", node, "export", text_of(i, "name")),
-			"%s does not export %s, which other nodes import", node, text_of(i, "name"));
-		problem_cause(f, exports ? "gnbd_serv has not opened its disk" : "gnbd_serv does not run, or does not answer");
-		problem_remedy(f, exports ? "read /var/log/cluster/gnbd_serv.log on %s" : "systemctl start gnbd_serv on %s", node);
-		clu_finding_action(f, CLU_DO_READ_LOG, node);
-	}
-}
-
-static void failing_imports(struct problems *p, const char *node, const json_t *imports)
-{
-	const json_t *i;
-
-	EACH(i, imports) {
-		json_t *f;
-
-		if (is_set(i, "connected") || text_is(i, "state", "local"))
-			continue;
-		f = problem_add(p, PROBLEM_FAULT, "import-down", ABOUT("node", node, "export", text_of(i, "name")),
-			"The import %s does not work on %s", text_of(i, "name"), node);
-		if (text_is(i, "state", "missing")) {
-			problem_cause(f, "it has not been imported from %s", text_of(i, "server"));
-			problem_remedy(f, "run systemctl status gnbd_import on %s, and gnbd_export on the server", node);
-		} else if (text_is(i, "state", "normal")) {
-			problem_cause(f, "its receiver has ended");
-			problem_remedy(f, "run gnbd_import -a on %s", node);
-		} else if (text_is(i, "state", "fenced") || text_is(i, "state", "failed")) {
-			problem_cause(f, "it is in the state %s, in which every request fails", text_of(i, "state"));
-			problem_remedy(f, "unmount it on %s, and import it again", node);
-		} else {
-			problem_cause(f, "it has lost its server %s", text_of(i, "server"));
-			problem_remedy(f, "see that gnbd_export lists it there, and that no firewall blocks its port");
-		}
+		problem_cause(f, "%s has changed since its start", json_is_string(file) ? json_string_value(file) : "?");
+		problem_remedy(f, "on %s: hawser-console -t && systemctl restart hawser-console", node);
 	}
 }
 
@@ -115,10 +42,8 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 	for (const char *const *name = ABOUT("dlmd", "gnbd_serv", "qdiskd"); *name; name++)
 		if (text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, true);
-	failing_exports(p, node, GET(GET(view, "exports"), "exports"));
-	outdated_exports(p, node, GET(GET(view, "exports"), "exports"));
-	missing_exports(p, node, GET(view, "imports"), GET(GET(view, "exports"), "exports"));
-	failing_imports(p, node, GET(view, "imports"));
+	outdated_console(p, node, GET(view, "console_files"));
+	problems_of_exports(p, node, view);
 	EACH(space, GET(GET(view, "locks"), "spaces")) {
 		const json_t *wait;
 		json_t *f;

@@ -44,11 +44,15 @@ bool problems_is_pair(const json_t *state); /* the machine is a router of a puls
 
 /* view: the state, or one of its "peers". */
 void problems_of_daemons(struct problems *p, const char *node, const json_t *view);
+void problems_of_exports(struct problems *p, const char *node, const json_t *view);
 void problems_of_routers(struct problems *p, const char *node, const json_t *view);
 void problems_of_cluster(struct problems *p);
 void problems_of_nodes(struct problems *p);
 void problems_of_services(struct problems *p);
 void problems_of_replicas(struct problems *p);
+void problems_of_disks(struct problems *p);
+/* Marks in fates what stands on the exports of that node. Returns an imported one whose users are not known, or NULL. */
+const char *problems_lose_disks(const struct problems *p, const char *node, json_t *fates);
 void problems_of_alerts(struct problems *p);
 void problems_of_pair(struct problems *p);
 json_t *problems_of_survival(struct problems *p); /* returns "survival" */

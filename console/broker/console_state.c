@@ -26,6 +26,7 @@
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static bool has_waiting_service(const json_t *cluster), has_victim(const json_t *fence), has_any(const json_t *array);
+static bool has_exports(const json_t *disks);
 
 static struct part {
 	const char *name; /* NULL: it is not shown */
@@ -65,6 +66,7 @@ static struct part {
 	{ "qdisk", CONSOLE_CLUSTER, .daemon = "ccsd" },
 	{ "outsiders", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true,
 		.counts_time = has_any },
+	{ "disks", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true, .counts_time = has_exports },
 	{ "alerts", CONSOLE_CLUSTER, .daemon = "ccsd" },
 	{ "unsent", CONSOLE_CLUSTER, .daemon = "ccsd", .counts_time = has_any },
 };
@@ -105,6 +107,11 @@ static bool has_victim(const json_t *fence)
 static bool has_any(const json_t *array)
 {
 	return json_array_size(array) != 0;
+}
+
+static bool has_exports(const json_t *disks)
+{
+	return has_any(json_object_get(disks, "exports"));
 }
 
 static struct console_answer read_part(void *ctx)

@@ -200,6 +200,14 @@ def test_the_front_has_no_privileges_and_takes_only_allowed_addresses(console):
     assert refused.code == 1 and "/run/bad.conf:2: allow" in refused.err
 
 
+def test_settings_that_changed_after_the_start_are_a_problem(console):
+    restart(console, "idle_timeout = 600\n")  # which removes the file again
+    assert "console.conf has changed since its start" in console.node.run("clustat", "--problems").out
+    console.close()
+    console.__init__(console.node, None, PASSWORD)
+    assert "since its start" not in console.node.run("clustat", "--problems").out
+
+
 def test_only_https_addresses_become_links_to_other_clusters(console):
     for value in ("shop javascript:alert(1)", "https://a/", "shop https://a/ more", "shop https://" + "a" * 300):
         console.node.write("/run/bad.conf", f"cluster = {value}\n")

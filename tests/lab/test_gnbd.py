@@ -127,6 +127,7 @@ def test_an_export_in_use_follows_cluster_conf_or_is_a_problem(cluster):
 
     def expect(outdated, can_write):
         wait_for(lambda: ("export-outdated" in n1.run("clustat", "--problems", "--json").out) == outdated
+                 and ("export-outdated" in n3.run("clustat", "--problems", "--json").out) == outdated
                  and [n for n in (n2, n3) if n.run("nbdinfo", "--can", "write", uri(n)).code == 0] == can_write,
                  lambda: n1.run("gnbd_export").out)
     n1.run("truncate", "-s", "1M", "/var/lib/declared.img", "/var/lib/other.img", check=True)
@@ -147,6 +148,30 @@ def test_an_export_in_use_follows_cluster_conf_or_is_a_problem(cluster):
     n2.run("kill", pid, check=True)
     expect(False, [n2, n3])
     assert "other.img" in n1.run("gnbd_export").out
+
+
+def test_a_floating_export_needs_a_server_on_its_standby_and_keeps_its_device(cluster):
+    n1, n2, _ = cluster.lab.nodes
+    export = re.search("<export [^>]*>", n1.run("cat", "/etc/cluster/cluster.conf").out)[0]
+    imported = '<gnbd>%s<import name="floating" server="disks.test"/></gnbd>' % export
+    service = '<service name="disk" autostart="0"><gnbd_export name="floating" device="%s"/></service>'
+
+    def put(text, check=True):
+        n1.write("/var/lib/new.xml", text)
+        return n1.run("ccs_tool", "put", "/var/lib/new.xml", check=check).err
+    for node in cluster.lab.nodes:
+        node.run("truncate", "-s", "1M", "/var/lib/floating.img", check=True)
+    put(service % "/var/lib/floating.img")
+    n1.run("clusvcadm", "-e", "disk", "-m", "n1", check=True)
+    assert "floating: ok" in n2.run("gnbd_import", "--health", "n1", check=True).out
+    assert "disk stays down: gnbd_serv does not answer" in n1.run("clustat", "--survival").out
+    assert "may come to serve this file" in put(imported, check=False)
+    n1.run("clusvcadm", "-d", "disk", check=True)
+    put(service % "/dev/drbd0")
+    put(imported)
+    assert "first remove its <import>" in put(service % "/dev/drbd1", check=False)
+    put("<gnbd>%s</gnbd>" % export)
+    n1.run("ccs_tool", "remove", "service:disk", check=True)
 
 
 def test_fenced_in_the_middle_of_writes(cluster):

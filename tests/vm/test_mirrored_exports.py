@@ -54,6 +54,7 @@ cp $top/cluster.conf /etc/cluster
 # A light machine forgets its root file system, so the cluster's records get a disk.
 # The agents' metadata is read from files.
 SERVER = """modprobe -a drbd ext4 nfsd; mount /dev/vdd /var/lib/hawser
+ln -sf mawk /usr/bin/awk
 echo 'global { usage-count no; }
 resource r0 {
     volume 0 { device /dev/drbd0; disk /dev/vda; meta-disk internal; }
@@ -67,7 +68,6 @@ resource r0 {
 cp $top/fast/* /usr/lib/ocf/resource.d/heartbeat
 """ % vm_light.STAGE
 JOIN = """again ccsd; again cman_tool join -w -t 600; again fenced; again fence_tool join -w -t 600
-gnbd_import --follow 0 >follow.log 2>&1 &
 """
 SERVE = "again gnbd_serv; again rgmanager\n"
 # write DEVICE AREA NAME. A node that has crashed has forgotten its records.
@@ -106,7 +106,7 @@ class Site:
         return "hostname %s\n" % node.address + BOOT + (SERVER if node is not self.client else "")
 
     def import_script(self, node):
-        return "write /dev/gnbd/data %d gnbd" % node.number
+        return "gnbd_import --follow 0 >follow.log 2>&1 &\nwrite /dev/gnbd/data %d gnbd" % node.number
 
     def form(self):
         self.run(*((node, self.boot_script(node)) for node in self.nodes))
@@ -114,14 +114,16 @@ class Site:
         self.sh(self.primary, "drbdadm wait-connect r0\n"
                               "for v in 0 1 2; do drbdadm new-current-uuid --clear-bitmap r0/$v; done")
         self.run((self.client, JOIN), (self.primary, JOIN + SERVE), (self.standby, JOIN + SERVE))
-        self.await_status(self.primary.address + ": standby")
+        self.on_servers("await '[ -s /var/lib/hawser/drbd-disk-disk ]'")
         self.sh(self.primary, "again clusvcadm -e disk --accept-loss -m " + self.primary.address)
         self.run(*((node, self.import_script(node)) for node in self.nodes))
         self.sh(self.client, "modprobe nfsv3; mount -o vers=3,nolock,timeo=100 10.78.0.40:/run/files files\n"
                              ": >files/orders; write files/orders 0 nfs")
 
-    def await_status(self, text):
-        self.sh(self.primary, "await \"clustat | grep '%s'\"" % text)
+    def await_record(self, in_sync):
+        """By the log: a loop of clustat would take all the time of an emulated corosync."""
+        self.sh(self.primary, """await "grep ev=rg.in_sync /var/log/cluster/rgmanager.log | tail -n 1 |
+            grep %s 'new=.in sync on [0-9.]*,'" """ % ("" if in_sync else "-v"))
 
     def verify(self, nodes):
         """Each writer has read all its records again."""
@@ -130,7 +132,7 @@ class Site:
 
     def works(self):
         self.verify(self.nodes)
-        self.await_status(self.standby.address + ": standby, in sync, lag")
+        self.await_record(True)
         assert len((self.top / "fencings").read_text().split()) == self.crashes
 
     def swap(self):
@@ -155,7 +157,7 @@ class Site:
                 + self.import_script(node))
 
     def goes_on_alone(self):
-        self.sh(self.primary, "await 'grep -e /Outdated -e /DUnknown -e /Diskless /proc/drbd'")
+        self.await_record(False)
         self.verify([self.client])
 
     def switchover(self):
@@ -184,7 +186,6 @@ class Site:
     def detached_disk(self):
         self.sh(self.standby, "drbdsetup detach 1 --force")
         self.goes_on_alone()
-        self.await_status(self.standby.address + ": standby, has an empty")
         self.sh(self.standby, "drbdadm adjust r0")
 
     def killed_nfs_server(self):
@@ -238,12 +239,13 @@ def test_no_record_is_lost_and_redundancy_returns(site, fault):
 
 DAILY_TASKS = {
     "disable": "clusvcadm -d disk; clusvcadm -e disk -m $(hostname)",
-    "freeze": "clusvcadm -Z disk; clustat --availability; clustat --resources; clusvcadm -U disk",
+    "freeze": "clusvcadm -Z disk; again clustat --availability; again clustat --resources; clusvcadm -U disk",
     "change": "again ccs_tool set service:disk recovery=relocate; ccs_tool history; again ccs_tool rollback -y 1",
     "add a service": """echo '<service name="mail"><ip address="10.78.0.201/24"/></service>' >mail.xml
-        again ccs_tool put mail.xml; await "clustat | grep 'mail .*started'"; again ccs_tool remove service:mail""",
-    "maintenance mode": """again ccs_tool maintenance on; await 'clustat | grep "Maintenance: on"'
-        again ccs_tool maintenance off; await 'clustat >said && ! grep Maintenance: said'""",
+        again ccs_tool put mail.xml; await "grep 'mail: starting -> started' /var/log/cluster/rgmanager.log"
+        again ccs_tool remove service:mail""",
+    "maintenance mode": """again ccs_tool maintenance on; await 'sleep 9; clustat | grep "Maintenance: on"'
+        again ccs_tool maintenance off; await 'sleep 9; clustat >said && ! grep Maintenance: said'""",
     "key": """export EDITOR="sed -i '/keyfile/!s,<cman ,&keyfile=\\"/etc/cluster/keys/second.key\\" ,'"
         again ccs_tool edit -y""",
     "backup": "ccs_tool backup /run/cluster.tar.gz; again ccs_tool restore -y /run/cluster.tar.gz",
@@ -299,10 +301,10 @@ def test_iscsi_client_writes_through_a_switchover_and_a_crash(site):
 
 def test_imports_fail_when_a_partly_synchronised_copy_is_named(site):
     site.sh(site.standby, "drbdsetup pause-sync 2; drbdsetup invalidate 2; await 'grep ds:Inconsistent /proc/drbd'")
-    site.await_status(site.standby.address + ": standby, has an empty")
+    site.await_record(False)
     site.swap()
     site.lose_standby()
-    site.sh(site.primary, "await 'clustat --problems | grep partly.synchronised'")
+    site.sh(site.primary, "await 'sleep 9; clustat --problems | grep partly.synchronised'")
     site.sh(site.primary, "await '[ $(wc -l <$top/fencings) = %d ]'\n" % site.crashes
             + "! grep ro:Primary /proc/drbd || exit; again clusvcadm -e disk --accept-loss -m $(hostname)")
     site.sh(site.client, """await '[ -s gnbd.rc ]'; grep -x 1 gnbd.rc

@@ -273,6 +273,16 @@ def test_a_mount_by_hand_is_found_on_any_folder(node, disks):
     a.do("unmounted")
 
 
+def test_validation_refuses_a_disk_that_is_mounted_by_hand(node, disks):
+    disk = Resource(node, "fs", "a", dict(device=disks["a"][0], mountpoint="/run/old"))
+    sh(node, "mount %s /mnt" % disks["a"][0])
+    disk.do("validate-all", 5, "umount /mnt")
+    sh(node, "umount /mnt")
+    disk.do("start")
+    disk.do("validate-all", OCF_RESKEY_mountpoint="/run/new")
+    disk.do("stop")
+
+
 def test_validation_refuses_what_cannot_be_mounted(node, disks):
     for kind in MOUNTS:
         make_mount(node, disks, kind, "a")[0].do("validate-all")

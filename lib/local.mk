@@ -11,7 +11,8 @@ libclucore_la_SOURCES += lib/core/clu_mix.h lib/core/clu_search.h lib/core/clu_s
 libclucore_la_SOURCES += lib/core/clu_track.h lib/core/clu_track.c lib/core/clu_track_conf.h lib/core/clu_track_conf.c
 libclucore_la_SOURCES += lib/core/clu_votes.h lib/core/clu_votes.c lib/core/clu_state_file.h
 libclucore_la_SOURCES += lib/core/clu_resource.h lib/core/clu_resource.c lib/core/clu_resource_types.c \
-	lib/core/clu_resource_order.h lib/core/clu_resource_order.c
+	lib/core/clu_resource_order.h lib/core/clu_resource_order.c lib/core/clu_resource_needs.h \
+	lib/core/clu_resource_needs.c lib/core/clu_preflight.h lib/core/clu_preflight.c
 libclucore_la_SOURCES += lib/core/clu_instances.h lib/core/clu_instances.c lib/core/clu_related.h
 libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c lib/core/clu_fence_lease.h lib/core/clu_fence_lease.c
 FENCE_PLAN_SOURCES = lib/core/clu_fence_plan.h lib/core/clu_fence_plan.c lib/core/clu_fence_device.h lib/core/clu_fence_device.c \

@@ -102,4 +102,3 @@ dist_man_MANS += man/hawser-resource-agents.7 man/hawser-postgres.8
 typesamplesdir = $(samplesdir)/types
 dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf \
 	conf/samples/types/replicated-postgresql.conf conf/samples/types/replicated-drbd.conf
-libclucore_la_SOURCES += lib/core/clu_resource_needs.h lib/core/clu_resource_needs.c lib/core/clu_preflight.h lib/core/clu_preflight.c

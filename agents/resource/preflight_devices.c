@@ -173,7 +173,8 @@ static void advise(const char *command, const char *name, char detail[CLU_PREFLI
 {
 	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._+:-";
 
-	if (name[strspn(name, plain)] || snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s %s", command, name) >= CLU_PREFLIGHT_DETAIL_MAX)
+	if (name[strspn(name, plain)] ||
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s %s", command, name) >= CLU_PREFLIGHT_DETAIL_MAX)
 		*detail = '\0';
 }
 
@@ -183,7 +184,8 @@ enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *mi
 	bool ambiguous = arguments[2] && !strcmp(arguments[2], CLU_PREFLIGHT_AMBIGUOUS);
 	dev_t number = device_number(arguments[0]);
 
-	if (!number || (ambiguous && is_nodes_own(number)) || (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
+	if (!number || (ambiguous && is_nodes_own(number)) ||
+		(!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
 		return CLU_A_UNKNOWN;
 	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++) {
 		/* The mounts of Btrfs have numbers of their own. */

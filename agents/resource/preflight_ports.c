@@ -28,9 +28,10 @@ static const char *sockets(bool with_owners)
 	static struct clu_buf lists[2];
 	static bool tried[2];
 	char path[PATH_MAX];
+	const char *argv[] = { path, with_owners ? "-Hltnp" : "-Hltn", NULL };
 
 	if (!tried[with_owners] && preflight_program("ss", path) == CLU_A_PRESENT &&
-		clu_capture((const char *[]){ path, with_owners ? "-Hltnp" : "-Hltn", NULL }, DEADLINE_S, &lists[with_owners], NULL) != 0)
+		clu_capture(argv, DEADLINE_S, &lists[with_owners], NULL) != 0)
 		clu_buf_free(&lists[with_owners]);
 	tried[with_owners] = true;
 	return clu_buf_text(&lists[with_owners]);
@@ -39,7 +40,8 @@ static const char *sockets(bool with_owners)
 static bool file_has(const char *path, const char *text)
 {
 	struct clu_buf content = CLU_BUF_INIT;
-	bool has = clu_store_read(path, MAX_FILE, &content) == 0 && memmem(clu_buf_text(&content), content.len, text, strlen(text));
+	bool has = clu_store_read(path, MAX_FILE, &content) == 0 &&
+		   memmem(clu_buf_text(&content), content.len, text, strlen(text));
 
 	clu_buf_free(&content);
 	return has;

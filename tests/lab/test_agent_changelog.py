@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Bugs that the changelog of resource-agents 4.12 lists as fixed, tried on our agents. test_agent_mounts.py has more."""
+"""Bugs that the changelog of resource-agents 4.12 lists as fixed, on our agents. test_agent_mounts.py has more."""
 import os
 
 import pytest

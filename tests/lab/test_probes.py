@@ -13,12 +13,15 @@ IP = '<ip address="%s" sleeptime="0"/>' % lab_conf.VIP
 NGINX = '<systemd name="web" unit="nginx"/>'
 UNITS = "/etc/systemd/system/"
 SLEEPER = "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"
-LISTENER = "import socket, time; s = [socket.create_server(('', p)) for p in (80, 389, 445, 53, 3306, 5432)]; time.sleep(900)"
+LISTENER = """import socket, time
+held = [socket.create_server(("", port)) for port in (80, 389, 445, 53, 3306, 5432)]
+time.sleep(900)"""
 
 
 @pytest.fixture(name="cluster")
 def booted_pair(tmp_path):
-    conf = lab_conf.cluster_conf(2, rm="", cman='<cman two_node="1" expected_votes="1"/>', token=5000, post_join_delay=90)
+    conf = lab_conf.cluster_conf(2, rm="", cman='<cman two_node="1" expected_votes="1"/>', token=5000,
+                                 post_join_delay=90)
     with lab_disk.disk(str(tmp_path)) as device:
         cluster = lab_cluster.make(2, conf, boot_delay=1, systemd=True)
         with cluster.lab:
@@ -58,8 +61,8 @@ def test_nothing_of_a_service_starts_at_boot(cluster):
         node.write(UNITS + "shop.socket", "[Socket]\nListenStream=/run/shop\n[Install]\nWantedBy=sockets.target\n")
         node.write(UNITS + "own.service", SLEEPER)
         sh(node, "systemctl enable nginx postgresql shop shop.socket own")
-    done = put(n1, DISK + IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/><systemd name="shop" unit="shop"/>'
-               % lab_postgres.CONFIG)
+    done = put(n1, DISK + IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/>'
+               '<systemd name="shop" unit="shop"/>' % lab_postgres.CONFIG)
     assert done.code == 0, done
     assert "at each boot" not in problems(n1)
     boots = n2.boots()
@@ -98,7 +101,7 @@ def test_a_new_service_waits_for_work_by_hand(cluster):
     n1, n2 = cluster.lab.nodes
     sh(n2, "mount /var/disk /mnt")
     assert put(n1, DISK).code != 0
-    assert "on n2: umount /mnt" in problems(n1)
+    assert "on n2, unmount or remove it: umount /mnt" in problems(n1)
     sh(n2, "umount /mnt")
     cluster.wait_service("service:s", owner="n1")
 

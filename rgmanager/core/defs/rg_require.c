@@ -99,7 +99,8 @@ static void take_need(const void *ctx, const struct clu_need *need)
 
 static void require_resource(const struct walk *w, const char *libexec)
 {
-	struct clu_needs needs = { w->inst->type, rg_is_ocf_element(w->inst), w->has_ipv4, w->has_ipv6, attr_of, take_need, w, 0 };
+	struct clu_needs needs = { w->inst->type, rg_is_ocf_element(w->inst), w->has_ipv4, w->has_ipv6,
+		attr_of, take_need, w, 0 };
 	const char *agent = w->inst->meta->path;
 	struct rg_requirement *q = agent ? add(w, CLU_Q_PROGRAM, agent) : NULL;
 
@@ -244,7 +245,8 @@ void rg_requirements_free(struct rg_requirements *r)
 
 bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, struct clu_buf *remedy)
 {
-	const struct clu_preflight_result r = { q->question, q->answer, q->digest, q->resource, q->subject, q->detail, q->package };
+	const struct clu_preflight_result r = { q->question, q->answer, q->digest,
+		q->resource, q->subject, q->detail, q->package };
 
 	return clu_preflight_fault(&r, why, remedy);
 }

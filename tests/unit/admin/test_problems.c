@@ -31,7 +31,7 @@
 #define STEP(verb, argument) "'actions':[{'verb':'" verb "','arguments':['" argument "']}]"
 #define WAITS(verb, argument) "'state_name':'stopped','waits_for':'x','remedy':'y'," STEP(verb, argument)
 #define FOUND(node, much) "{'service':'service:web','node':'" node "','why':'a','remedy':'umount b','file':'" much " of it'}"
-#define BY_HAND(findings) \
+#define BY_HAND(findings)                         \
 	"{'outlook':{'findings':[" findings "]}," \
 	"'cluster':{'maintenance':'on;','services':[{'name':'service:web','state_name':'started','owner':'n1'}]}}"
 #define AT_RISK "Quorum would not survive the loss of a node"

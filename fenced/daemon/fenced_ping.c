@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * fenced_ping ADDRESS...: does another machine answer at one of these names or addresses? An echo reply counts, and so does an
- * answer to ARP, since a firewall may drop echo requests. A suffix /PREFIX is ignored, and so is an address of this machine.
+ * answer to ARP, since a firewall may drop echo requests; but not that of a proxy, which answers for a machine that is off.
+ * A suffix /PREFIX is ignored, and so is an address of this machine.
  *
  * Exit: 0 one answers, 2 none does, 1 that is not known.
  */
@@ -11,6 +12,7 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <net/if_arp.h>
+#include <net/route.h>
 #include <netdb.h>
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
@@ -23,6 +25,8 @@
 #include <unistd.h>
 
 #define MAX_TARGETS 1024
+#define CONTROLS 3u
+#define MAC_TEXT 64
 #define ROUNDS 3 /* of a second */
 
 enum { EXIT_ANSWERS,
@@ -97,17 +101,15 @@ static bool add_name(char *name, const struct ifaddrs *own)
 }
 
 /* A request that cannot be sent, as without a route, is one that nobody answers. */
-static void send_requests(void)
+static void send_request(const struct target *t)
 {
 	const struct icmphdr v4 = { .type = ICMP_ECHO, .checksum = htons((uint16_t) ~(ICMP_ECHO << 8)) };
 	const struct icmp6_hdr v6 = { .icmp6_type = ICMP6_ECHO_REQUEST }; /* the kernel adds the checksum */
 
-	for (const struct target *t = targets; t < targets + n_targets; t++) {
-		if (t->address.ss_family == AF_INET6)
-			(void)sendto(fds[IPV6].fd, &v6, sizeof(v6), 0, (const struct sockaddr *)&t->address, t->len);
-		else
-			(void)sendto(fds[IPV4].fd, &v4, sizeof(v4), 0, (const struct sockaddr *)&t->address, t->len);
-	}
+	if (t->address.ss_family == AF_INET6)
+		(void)sendto(fds[IPV6].fd, &v6, sizeof(v6), 0, (const struct sockaddr *)&t->address, t->len);
+	else
+		(void)sendto(fds[IPV4].fd, &v4, sizeof(v4), 0, (const struct sockaddr *)&t->address, t->len);
 }
 
 static const struct target *target_at(const void *address)
@@ -128,23 +130,87 @@ static const struct target *receive(int fd)
 	return recvfrom(fd, &byte, 1, 0, (struct sockaddr *)&from, &len) < 0 ? NULL : target_at(&from);
 }
 
-static const struct target *find_by_arp(void)
+static bool find_mac(in_addr_t address, char ret[MAC_TEXT])
 {
 	FILE *f = fopen("/proc/net/arp", "re");
-	const struct target *found = NULL;
 	char line[256], text[64];
+	bool found = false;
 	unsigned flags;
 
-	while (f && !found && fgets(line, sizeof(line), f)) {
-		struct sockaddr_storage address = { .ss_family = AF_INET };
-
-		if (sscanf(line, "%63s %*x %x", text, &flags) == 2 && flags == ATF_COM &&
-			inet_pton(AF_INET, text, &((struct sockaddr_in *)&address)->sin_addr) == 1)
-			found = target_at(&address);
-	}
+	while (f && !found && fgets(line, sizeof(line), f))
+		found = sscanf(line, "%63s %*x %x %63s", text, &flags, ret) == 3 && flags == ATF_COM &&
+			inet_addr(text) == address;
 	if (f)
 		fclose(f);
 	return found;
+}
+
+/* Does the same hardware answer ARP for this address, which is none of the cluster's? */
+static bool answers_for(in_addr_t address, const char *mac)
+{
+	const struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_addr.s_addr = address };
+	struct target control = { .len = sizeof(v4) };
+	char other[MAC_TEXT];
+
+	memcpy(&control.address, &v4, sizeof(v4));
+	if (target_at(&control.address))
+		return false;
+	send_request(&control);
+	/* Linux delays a proxy's answer by up to 0.8 s. */
+	for (unsigned tenths = 0; tenths < 12; tenths++) {
+		if (find_mac(address, other))
+			return !strcmp(mac, other);
+		(void)poll(NULL, 0, 100);
+	}
+	return false;
+}
+
+/* A machine may have several addresses, but not one at the same place in each quarter of its network. */
+static bool answers_for_network(in_addr_t address, in_addr_t mask, const char *mac)
+{
+	const uint32_t quarter = (~ntohl(mask) >> 2) + 1;
+
+	for (unsigned i = 1; i <= CONTROLS; i++)
+		if (quarter < 4 || !answers_for(address ^ htonl(i * quarter), mac))
+			return false;
+	return true;
+}
+
+/* The default gateway is one, and so is what answers for a whole network. */
+static bool is_proxy(in_addr_t address, const char *mac)
+{
+	FILE *f = fopen("/proc/net/route", "re");
+	unsigned destination, gateway, flags, mask;
+	bool proxy = false;
+	char line[256];
+
+	while (f && !proxy && fgets(line, sizeof(line), f)) {
+		if (sscanf(line, "%*s %x %x %x %*d %*d %*d %x", &destination, &gateway, &flags, &mask) != 4)
+			continue;
+		if (flags & RTF_GATEWAY)
+			proxy = !mask && answers_for(gateway, mac);
+		else
+			proxy = mask && (address & mask) == destination && answers_for_network(address, mask, mac);
+	}
+	if (f)
+		fclose(f);
+	return proxy;
+}
+
+static const struct target *find_by_arp(void)
+{
+	char mac[MAC_TEXT], proxy[MAC_TEXT] = "";
+
+	for (const struct target *t = targets; t < targets + n_targets; t++) {
+		const in_addr_t address = ((const struct sockaddr_in *)&t->address)->sin_addr.s_addr;
+
+		if (t->address.ss_family != AF_INET || !find_mac(address, mac) || !strcmp(mac, proxy))
+			continue;
+		if (!is_proxy(address, mac))
+			return t;
+		memcpy(proxy, mac, sizeof(proxy));
+	}
+	return NULL;
 }
 
 static int ask(const struct target **ret)
@@ -156,7 +222,8 @@ static int ask(const struct target **ret)
 	if (fds[CLOCK].fd < 0 || timerfd_settime(fds[CLOCK].fd, 0, &each_second, NULL) < 0)
 		return -errno;
 	for (unsigned round = 0; round < ROUNDS && !*ret; round++) {
-		send_requests();
+		for (const struct target *t = targets; t < targets + n_targets; t++)
+			send_request(t);
 		while (!*ret && read(fds[CLOCK].fd, &ticks, sizeof(ticks)) < 0) {
 			if (poll(fds, N_FDS, -1) < 0 && errno != EINTR)
 				return -errno;

@@ -76,8 +76,12 @@ void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf 
 	if (clu_conf_parse(before->data, before->len, "cluster.conf", &old, &errs) == 0 &&
 		clu_conf_parse(after->data, after->len, "cluster.conf", &new, &errs) == 0) {
 		ccs_rehearse(old, new, ccs_no_members, &r);
-		if (r.changes_votes)
-			ccs_rehearse(old, new, ccs_tool_members(), &r);
+		if (r.changes_votes) {
+			struct ccsd_members members = ccs_tool_members();
+
+			members.lack_device = ccs_members_lack_device(old);
+			ccs_rehearse(old, new, members, &r);
+		}
 		if (ccs_rehearsal_weakens(&r))
 			ccs_rehearsal_text(&r, &text);
 	}

@@ -10,11 +10,14 @@
 #include "ccs_rehearsal.h"
 #include "clu_client.h"
 #include "clu_clock.h"
+#include "clu_conf_name.h"
 #include "clu_core.h"
 #include "clu_preflight.h"
 #include "clu_resource.h"
 #include "clu_running.h"
+#include "cman_links.h"
 #include "cman_outcome.h"
+#include "cman_votes.h"
 #include "rgmanager.pb-c.h"
 
 #define PROBES_MS 30000
@@ -352,6 +355,75 @@ static bool stops_an_orphaned_part(const struct clu_conf *in_force, struct clu_b
 	return refused;
 }
 
+/* NULL: they do not lack it. */
+static const struct cman_info *members_without_device(const struct clu_conf *in_force)
+{
+	const struct clu_node *root = clu_conf_root(in_force);
+	const struct cman_info *info;
+
+	if ((!clu_node_child(root, "qdevice") && !clu_node_child(root, "quorumd")) || cman_info_get(&info) < 0)
+		return NULL;
+	return cman_votes_of_device(info, 0) ? NULL : info;
+}
+
+bool ccs_members_lack_device(const struct clu_conf *in_force)
+{
+	return members_without_device(in_force) != NULL;
+}
+
+/* ccsd refuses a loss of quorum too, but does not know whether the device votes. */
+static bool relies_on_silent_device(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	uint32_t ids[CLU_MAX_NODES];
+	struct ccsd_members members = { .nodeid = ids, .lack_device = true };
+	const struct cman_info *info;
+	struct ccs_rehearsal r;
+
+	ccs_rehearse(in_force, new, ccs_no_members, &r);
+	info = r.changes_votes ? members_without_device(in_force) : NULL;
+	if (!info || !info->quorate)
+		return false;
+	for (unsigned i = 0; i < info->n_members && members.n < CLU_MAX_NODES; i++)
+		if (info->members[i].member)
+			ids[members.n++] = info->members[i].nodeid;
+	ccs_rehearse(in_force, new, members, &r);
+	if (ccs_rehearsal_ends_quorum(&r))
+		clu_buf_printf(why,
+			"the members would lose quorum, and every service would stop: they need %u votes and have %u, since the "
+			"quorum device does not vote; repair it first, or add --force",
+			r.after.quorum, r.after.present);
+	return ccs_rehearsal_ends_quorum(&r);
+}
+
+static unsigned count_links(const struct clu_conf *conf)
+{
+	const struct clu_node *alt = clu_node_path(clu_conf_root(conf), "clusternodes/clusternode/altname");
+	unsigned n = 1;
+
+	for (; alt; alt = clu_node_next(alt, "altname"))
+		n++;
+	return n;
+}
+
+static bool removes_needed_link(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	struct cman_links_down down = { 0 };
+	const struct cman_info *info;
+
+	if (count_links(new) < count_links(in_force) && cman_info_get(&info) == 0)
+		cman_links_ask_down(info, &down);
+	for (const struct cman_link_down *l = down.of; l < down.of + down.n; l++) {
+		if (l->number >= count_links(new))
+			continue;
+		clu_buf_printf(why,
+			"no link can be removed while link %u from %s to %s is down, since that could split the cluster: repair "
+			"it first, or add --force",
+			l->number, clu_conf_name_or_id(in_force, l->from), clu_conf_name_or_id(in_force, l->to));
+		return true;
+	}
+	return false;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
@@ -365,6 +437,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (drops_imported_export(in_force, new, why))
 		return true;
 	if (a_member_cannot_follow(in_force, new, why) || (clu_running("qdiskd") && splits_quorum_disk(in_force, new, why)))
+		return true;
+	if (relies_on_silent_device(in_force, new, why) || removes_needed_link(in_force, new, why))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

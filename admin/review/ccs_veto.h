@@ -10,4 +10,7 @@
 /* true: `new` must not be sent, and a sentence is appended to why. forced: nothing is checked. */
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why);
 
+/* in_force has a quorum device, and the running corosync says that the members cannot count on it. */
+bool ccs_members_lack_device(const struct clu_conf *in_force);
+
 #endif

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "ccs_veto.h"
 #include "clu_stdout.h"
 #include "rehearse.h"
 
@@ -31,6 +32,7 @@ static int rehearse(struct rehearse *x, struct clu_buf *why)
 	json_t *all = NULL;
 	int r;
 
+	x->members.lack_device = x->members.n && ccs_members_lack_device(x->old);
 	ccs_diff_make(x->old, x->new, &x->diff);
 	x->result = json_pack("{s:[], s:[]}", "outcome", "services");
 	r = rehearse_services(x, why);

@@ -59,7 +59,7 @@ static void count(const struct rules *r, struct ccsd_members members, bool devic
 	ret->quorum = clu_votes_quorum(&r->votes, ret->expected);
 	ret->quorate = suffice(ret, ret->present, wins_ties);
 	for (const struct clu_conf_node *n = r->nodes; n < r->nodes + r->n_nodes; n++) {
-		unsigned rest = of_nodes - n->votes + r->votes.of_device;
+		unsigned rest = of_nodes - n->votes + (members.lack_device ? 0 : r->votes.of_device);
 
 		if (is_up(members, n->nodeid) && (ret->n_members == 1 || !suffice(ret, rest, wins_ties && n->nodeid != winner)))
 			ret->vital[ret->n_vital++] = n->name;
@@ -73,11 +73,11 @@ void ccs_rehearse(const struct clu_conf *old, const struct clu_conf *new, struct
 	read_rules(old, &was);
 	read_rules(new, &is);
 	ret->changes_votes = !have_same_votes(&was, &is);
-	count(&was, members, true, &ret->before);
+	count(&was, members, !members.lack_device, &ret->before);
 	/* corosync takes over another tie-breaker only when it starts. */
 	if (members.n)
 		is.votes.tie_winner = was.votes.tie_winner;
-	count(&is, members, !members.n || was.votes.device == is.votes.device, &ret->after);
+	count(&is, members, !members.n || (was.votes.device == is.votes.device && !members.lack_device), &ret->after);
 }
 
 bool ccs_rehearsal_ends_quorum(const struct ccs_rehearsal *r)

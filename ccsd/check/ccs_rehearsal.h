@@ -3,7 +3,7 @@
  * What a new version would do to the votes and the quorum of a running cluster. Pure. ccsd refuses by it, and ccs_tool and the
  * console print it.
  *
- * A quorum device that both versions have is assumed to vote. A new one votes only later.
+ * A quorum device that both versions have votes, unless the members are known to lack it. A new one votes only later.
  */
 #ifndef CCS_REHEARSAL_H
 #define CCS_REHEARSAL_H

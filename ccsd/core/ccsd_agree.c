@@ -225,7 +225,7 @@ static const char *propose_refusal(const struct ccsd_core *c, const Hawser__Ccsd
 const char *ccsd_change_refusal(struct ccsd_core *c, const struct ccsd_doc *old, const struct ccsd_doc *new,
 	struct ccsd_terms *terms, struct clu_buf *findings)
 {
-	const struct ccsd_members members = { c->members, c->n_members, c->proto, terms->forced };
+	const struct ccsd_members members = { c->members, c->n_members, c->proto, terms->forced, false };
 	uint64_t mark = 0;
 
 	if (!old)

@@ -85,6 +85,7 @@ struct ccsd_members {
 	unsigned n;
 	uint32_t proto;	/* the highest version that all of them have */
 	bool forced;	/* the user accepts that they lose quorum */
+	bool lack_device;	/* the quorum device is known not to vote for them */
 };
 
 /*

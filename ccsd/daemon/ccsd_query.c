@@ -88,7 +88,7 @@ static int parse_version(struct query *x, uint64_t version, struct clu_conf **re
 
 static struct ccsd_members members_of(const struct query *x)
 {
-	return (struct ccsd_members){ x->q->members, (unsigned)x->q->n_members, x->q->protocol, false };
+	return (struct ccsd_members){ .nodeid = x->q->members, .n = (unsigned)x->q->n_members, .proto = x->q->protocol };
 }
 
 /* Adds what the running cluster would refuse in a document that is valid by itself. */

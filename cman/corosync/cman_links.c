@@ -11,6 +11,8 @@
 #include <corosync/cmap.h>
 
 #include "cman_call.h"
+#include "cman_doc.h"
+#include "cman_info.h"
 #include "cman_knet.h"
 
 #define ASK_MS 600
@@ -103,6 +105,67 @@ bool cman_links_get(struct cmand_hears *ret)
 		return false;
 	*ret = l.hears;
 	return true;
+}
+
+/* ---- single links ---- */
+
+void cman_links_tell_down(struct cman_knet *m, struct cman_peer_facts *ret)
+{
+	const uint64_t self = cman_knet_number(m, "runtime.votequorum.this_node_id");
+	struct cman_knet_link links[CMAN_MAX_LINKS];
+	uint32_t nodes[CLU_MAX_NODES];
+
+	ret->n_deaf = 0;
+	for (unsigned i = 0, count = cman_knet_nodes(m, nodes); i < count; i++)
+		for (unsigned k = 0, n = nodes[i] == self ? 0 : cman_knet_links(m, nodes[i], links); k < n; k++)
+			if (!links[k].connected && ret->n_deaf < CMAN_MAX_NODES && is_heard(m, nodes[i]))
+				ret->deaf[ret->n_deaf++] = nodes[i] + (links[k].number + 1) * CMAN_PEER_LINK;
+}
+
+static void look_for_down(void *facts)
+{
+	struct cman_knet *m = cman_links_open();
+
+	if (m)
+		cman_links_tell_down(m, facts);
+	cman_links_close(m);
+}
+
+static void add_down(struct cman_links_down *all, uint32_t from, const struct cman_peer_facts *f)
+{
+	for (const uint32_t *x = f->deaf; x < f->deaf + f->n_deaf && all->n < CMAN_MAX_NODES; x++)
+		if (*x >= CMAN_PEER_LINK)
+			all->of[all->n++] = (struct cman_link_down){ from, *x % CMAN_PEER_LINK, *x / CMAN_PEER_LINK - 1 };
+}
+
+static void collect_down(const struct cman_plan *plan, struct cman_links_down *ret)
+{
+	static struct cman_peer peers[CMAN_MAX_NODES];
+	static struct cman_peer_facts own; /* a call that was given up goes on writing to it */
+
+	if (cman_call(look_for_down, &own, CMAN_CALL_MS) >= 0)
+		add_down(ret, plan->nodes[plan->own].nodeid, &own);
+	if (cman_peer_ask_links(plan, CMAN_PEER_WAIT_MS, peers) < 0)
+		return;
+	for (unsigned i = 0; i < plan->n_nodes; i++)
+		if (peers[i].answered && (peers[i].key_equal || !plan->crypto))
+			add_down(ret, plan->nodes[i].nodeid, &peers[i].facts);
+}
+
+void cman_links_ask_down(const struct cman_info *info, struct cman_links_down *ret)
+{
+	struct clu_buf unused = CLU_BUF_INIT, text = CLU_BUF_INIT;
+	static struct cman_plan plan;
+	struct clu_conf *conf = NULL;
+
+	ret->n = 0;
+	/* Only a second link has a ping time. cman_tool check reports a file that gives no plan. */
+	if (info->ping_interval_ms[1] && cman_doc_get(&conf, CMAN_VALIDATE_NONE, &unused) == 0 &&
+		cman_doc_plan_running(info, conf, &plan, &text, &unused, &unused) == 0)
+		collect_down(&plan, ret);
+	clu_conf_unref(conf);
+	clu_buf_free(&text);
+	clu_buf_free(&unused);
 }
 
 /* ---- pairs ---- */

@@ -25,4 +25,17 @@ bool cman_links_get(struct cmand_hears *ret);
 unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines,
 	bool *ret_by_key);
 
+/* Links that are down between nodes that still hear each other on another one. */
+struct cman_links_down {
+	unsigned n;
+	struct cman_link_down {
+		uint32_t from, to, number;
+	} of[CMAN_MAX_NODES]; /* the first ones */
+};
+
+struct cman_info;
+
+void cman_links_tell_down(struct cman_knet *m, struct cman_peer_facts *ret); /* of this node, for cman_peer_ask_links() */
+void cman_links_ask_down(const struct cman_info *info, struct cman_links_down *ret); /* of this node and all that answer */
+
 #endif

@@ -241,6 +241,11 @@ int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret)
 	return ask_for(plan, CMAN_PEER_WANTS_MORE, true, CMAN_PEER_WAIT_MS, ret);
 }
 
+int cman_peer_ask_links(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
+{
+	return ask_for(plan, CMAN_PEER_WANTS_LINKS, true, wait_ms, ret);
+}
+
 int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
 {
 	return ask_for(plan, CMAN_PEER_WANTS_MORE | CMAN_PEER_WANTS_DELAYS, false, wait_ms, ret);
@@ -379,6 +384,8 @@ static void tell_more(struct answering *a, unsigned wants)
 	for (unsigned i = 0; a->facts.tells_more && i < h.n; i++)
 		if (!h.node[i].hears)
 			a->facts.deaf[a->facts.n_deaf++] = h.node[i].nodeid;
+	if (a->facts.tells_more && wants & CMAN_PEER_WANTS_LINKS)
+		cman_links_tell_down(a->links, &a->facts);
 }
 
 /* A joining node gets what corosync runs with here, unless the planned text is about to replace that. */

@@ -55,6 +55,9 @@ struct cman_peer {
 int cman_peer_ask(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 /* The same, but a machine that runs no cmand and says so is not waited for. */
 int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret);
+/* The same; `deaf` then lists the links that are down, as node id + (link + 1) * CMAN_PEER_LINK. Release 1.0.0 lists none. */
+#define CMAN_PEER_LINK 65536u /* knet's node ids are below */
+int cman_peer_ask_links(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 /* The same; who is asked measures how late he is for some seconds more, and tells it when he is asked again. */
 int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 
@@ -90,7 +93,7 @@ bool cman_peer_is_proven(const unsigned char question[CMAN_PEER_BYTES], const vo
 bool cman_peer_read_question(const unsigned char *data, size_t len, unsigned char ret_nonce[CMAN_PEER_NONCE],
 	unsigned *ret_part);
 /* What else the question is for: one who asks for nothing more does not know the longer answer. */
-enum cman_peer_wants { CMAN_PEER_WANTS_MORE = 1, CMAN_PEER_WANTS_DELAYS = 2 };
+enum cman_peer_wants { CMAN_PEER_WANTS_MORE = 1, CMAN_PEER_WANTS_DELAYS = 2, CMAN_PEER_WANTS_LINKS = 4 };
 void cman_peer_want(unsigned char question[CMAN_PEER_BYTES], unsigned wants);	/* before it is proven */
 unsigned cman_peer_wants(const unsigned char question[CMAN_PEER_BYTES]);
 /* Length of the answer. key_len 0: without encryption. */

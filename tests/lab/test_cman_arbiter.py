@@ -15,6 +15,7 @@ from hawserlab.lab_qnetd import ADDRESS, start_qnetd
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "ccs_tool")
 SECOND = "10.77.2.102"
 # The lab has no sshd, so this hands the host, the command and the input to serve_ssh().
+ABSENT = '<clusternode name="10.77.0.{0}" nodeid="{0}"><altname name="10.77.1.{0}"/></clusternode>'
 SSH = """#!/bin/bash
 cd /var/ssh && cat >in && echo "${@: -1}" >command && echo -n "${@: -2:1}" >next && mv next host
 until [ -s code ]; do sleep 0.1; done
@@ -92,6 +93,12 @@ def test_the_last_node_goes_on_without_the_arbiter(lab):
     for arbiter in lab.arbiters.values():
         arbiter.kill()
     wait_status(n1, total_votes=2)
+    done = n1.run("sh", "-c",
+                  "sed 's/config_version=\"/&9/; s|</clusternodes>|%s&|' /etc/cluster/cluster.conf >/tmp/new; "
+                  "ccs_tool update /tmp/new" % "".join(ABSENT.format(k) for k in (3, 4)), timeout=60)
+    assert done.code and "the quorum device does not vote" in done.err, done
+    assert "every service stops" in n1.run(lab_cluster.STAGE + "/libexec/hawser/hawser-unit-stop", "target",
+                                           timeout=60).err
     assert "the other members lose quorum" in n2.run("cman_tool", "leave", "-w", timeout=60, check=True).err
     wait_status(n1, quorate=False)
     n1.run("cman_tool", "expected", "-e", "1", timeout=40, check=True)

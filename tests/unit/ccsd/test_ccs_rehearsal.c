@@ -74,7 +74,7 @@ static void a_change_is_rehearsed_and_refused_by_one_rule(void **state)
 		struct clu_conf *old = conf_of(changes[i].old), *new = conf_of(changes[i].new);
 		struct clu_buf text = CLU_BUF_INIT, findings = CLU_BUF_INIT;
 		uint32_t ids[9];
-		struct ccsd_members members = { ids, 0, CCSD_PROTO_MAX, false };
+		struct ccsd_members members = { .nodeid = ids, .proto = CCSD_PROTO_MAX };
 		struct ccs_rehearsal r;
 
 		for (const char *id = changes[i].members; *id; id++)
@@ -92,6 +92,22 @@ static void a_change_is_rehearsed_and_refused_by_one_rule(void **state)
 		clu_conf_unref(old);
 		clu_conf_unref(new);
 	}
+}
+
+static void a_device_that_does_not_vote_is_not_counted(void **state)
+{
+	struct clu_conf *old = conf_of((struct version){ "11", NET }), *new = conf_of((struct version){ "1111", NET });
+	struct ccsd_members members = { .nodeid = (const uint32_t[]){ 1, 2 }, .n = 2 };
+	struct ccs_rehearsal r;
+
+	ccs_rehearse(old, new, members, &r);
+	assert_false(ccs_rehearsal_ends_quorum(&r));
+	members.lack_device = true;
+	ccs_rehearse(old, new, members, &r);
+	assert_true(ccs_rehearsal_ends_quorum(&r));
+	assert_int_equal(r.before.n_vital, 2);
+	clu_conf_unref(old);
+	clu_conf_unref(new);
 }
 
 static void plan_for(const struct clu_conf *conf, struct cman_plan *plan, struct clu_buf *text)
@@ -138,6 +154,7 @@ static void corosync_keeps_its_votes_where_the_rehearsal_says_so(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_device_that_does_not_vote_is_not_counted),
 		cmocka_unit_test(a_change_is_rehearsed_and_refused_by_one_rule),
 		cmocka_unit_test(corosync_keeps_its_votes_where_the_rehearsal_says_so),
 	};

@@ -348,7 +348,8 @@ static void changes_of_a_running_cluster(void **state)
 		struct clu_conf *new = conf_of(t[i].nodes);
 		struct clu_buf got = CLU_BUF_INIT;
 
-		assert_int_equal(ccsd_check_change(old, new, (struct ccsd_members){ members, 2, 1, false }, "new", &got), *t[i].want ? -EINVAL : 0);
+		assert_int_equal(ccsd_check_change(old, new, (struct ccsd_members){ members, 2, 1, false, false },
+					 "new", &got), *t[i].want ? -EINVAL : 0);
 		assert_string_equal(clu_buf_text(&got), t[i].want);
 		clu_buf_free(&got);
 		clu_conf_unref(new);
@@ -372,7 +373,7 @@ static int remove_in_front(const char *device, unsigned n_members)
 			gone ? "" : "<clusternode name='a' nodeid='1'/>", device);
 		assert_int_equal(clu_conf_parse(text, strlen(text), "x", &conf[gone], &errs), 0);
 	}
-	r = ccsd_check_change(conf[0], conf[1], (struct ccsd_members){ members, n_members, 1, false }, "new", &errs);
+	r = ccsd_check_change(conf[0], conf[1], (struct ccsd_members){ members, n_members, 1, false, false }, "new", &errs);
 	clu_buf_free(&errs);
 	clu_conf_unref(conf[0]);
 	clu_conf_unref(conf[1]);
@@ -408,7 +409,7 @@ static void changes_of_instances_and_replication(void **state)
 	static const uint32_t members[] = { 1, 2 };
 
 	for (unsigned i = 0; i < sizeof(t) / sizeof(t[0]); i++) {
-		struct ccsd_members now = { members, t[i].n_members, CCSD_PROTO_MAX, false };
+		struct ccsd_members now = { members, t[i].n_members, CCSD_PROTO_MAX, false, false };
 		struct clu_buf got = CLU_BUF_INIT;
 		struct clu_conf *conf[2];
 		char text[512];

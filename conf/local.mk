@@ -48,6 +48,7 @@ UNITS_AS_THEY_ARE = conf/systemd/hawser.target
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
 DLM_UNIT = conf/systemd/dlm-hawser.conf
 LVMLOCKD_UNIT = conf/systemd/lvmlockd-hawser.conf
+KDUMP_UNIT = conf/systemd/kdump-hawser.conf
 SLEEP_UNIT = conf/systemd/sleep-hawser.conf
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA = $(UNITS)
@@ -62,12 +63,14 @@ dlmunitdir = $(systemdsystemunitdir)/dlm.service.d
 nodist_dlmunit_DATA = $(DLM_UNIT)
 lvmlockdunitdir = $(systemdsystemunitdir)/lvmlockd.service.d
 nodist_lvmlockdunit_DATA = $(LVMLOCKD_UNIT)
+kdumpunitdir = $(systemdsystemunitdir)/kdump-tools-dump.service.d
+nodist_kdumpunit_DATA = $(KDUMP_UNIT)
 sleepunitdir = $(systemdsystemunitdir)/sleep.target.d
 nodist_sleepunit_DATA = $(SLEEP_UNIT)
 else
 EXTRA_DIST += $(UNITS_AS_THEY_ARE) $(COROSYNC_UNIT)
 endif
-UNIT_FILES_MADE = $(UNITS) $(DLM_UNIT) $(LVMLOCKD_UNIT) $(SLEEP_UNIT)
+UNIT_FILES_MADE = $(UNITS) $(DLM_UNIT) $(LVMLOCKD_UNIT) $(SLEEP_UNIT) $(KDUMP_UNIT)
 check_DATA = $(UNIT_FILES_MADE)
 CLEANFILES += $(UNIT_FILES_MADE)
 EXTRA_DIST += $(UNIT_FILES_MADE:=.in) tests/cli/test_units.sh

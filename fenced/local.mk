@@ -4,7 +4,8 @@ FDOM_SOURCES = \
 	fenced/core/state/fenced_life.h \
 	fenced/core/decide/fenced_decide.c fenced/core/decide/fenced_decide.h fenced/core/decide/fenced_evidence.c \
 	fenced/core/decide/fenced_evidence.h fenced/core/decide/fenced_silence.c fenced/core/decide/fenced_silence.h \
-	fenced/core/decide/fenced_uplink.c fenced/core/decide/fenced_uplink.h \
+	fenced/core/decide/fenced_uplink.c fenced/core/decide/fenced_uplink.h fenced/core/decide/fenced_totem.h \
+	fenced/core/member/fenced_datagram.c fenced/core/member/fenced_datagram.h \
 	fenced/core/member/fenced_confirm.c fenced/core/member/fenced_hold.c fenced/core/member/fenced_local.h \
 	fenced/core/member/fenced_member.c fenced/core/member/fenced_member.h fenced/core/member/fenced_options.h \
 	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c fenced/core/member/fenced_outage.c \
@@ -22,7 +23,9 @@ FDOM_SOURCES = \
 	fenced/core/exec/fenced_exec.h fenced/core/exec/fenced_exec_priv.h fenced/core/exec/fenced_learn.c \
 	fenced/core/exec/fenced_prepare.c fenced/core/exec/fenced_probe.c fenced/core/exec/fenced_reports.c \
 	fenced/core/exec/fenced_restore.c fenced/core/exec/fenced_run.c fenced/core/exec/fenced_session.c \
-	fenced/core/exec/fenced_proof.c \
+	fenced/core/exec/fenced_proof.c fenced/core/exec/fenced_early.c fenced/core/exec/fenced_early.h \
+	fenced/core/exec/fenced_consent.c fenced/core/exec/fenced_inquiry.c fenced/core/exec/fenced_channel.c \
+	fenced/core/exec/fenced_paths.c \
 	fenced/core/request/fenced_dump.c fenced/core/request/fenced_request.c fenced/core/request/fenced_request.h \
 	fenced/core/fenced_config.c fenced/core/fenced_config.h fenced/core/fenced_core.c \
 	fenced/core/fenced_core.h
@@ -35,7 +38,8 @@ FDOM_PLANTED_SOURCES = \
 	planted/fenced_decide.c planted/fenced_member.c planted/fenced_race.c planted/fenced_hold.c planted/fenced_lease.c \
 	planted/fenced_pending.c planted/fenced_apply.c planted/fenced_master.c planted/fenced_snapshot.c planted/fenced_expel.c \
 	planted/fenced_absent.c planted/fenced_run.c planted/fenced_prepare.c planted/fenced_core.c planted/clu_fence_plan.c \
-	planted/fenced_self_report.c planted/fenced_quorum.c planted/fenced_domain.c planted/fenced_arbiter.c
+	planted/fenced_self_report.c planted/fenced_quorum.c planted/fenced_domain.c planted/fenced_arbiter.c \
+	planted/fenced_early.c planted/fenced_datagram.c
 $(FDOM_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/fenced_bugs.mutations $(FDOM_SOURCES) $(FENCE_PLAN_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/fenced_bugs.mutations \
 		"$$(find $(srcdir)/fenced/core $(srcdir)/lib/core -name $(@F))" >$@.new && mv $@.new $@
@@ -171,8 +175,12 @@ sbin_PROGRAMS += fenced/fenced
 fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c \
 	fenced/daemon/fenced_networks.h fenced/daemon/fenced_networks.c
 fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c lib/base/clu_definitions.h
+FENCED_UDP_SOURCES = fenced/daemon/fenced_udp.h fenced/daemon/fenced_udp.c fenced/daemon/fenced_boot.h fenced/daemon/fenced_boot.c
+fenced_fenced_SOURCES += $(FENCED_UDP_SOURCES) fenced/daemon/fenced_port.h fenced/daemon/fenced_port.c \
+	fenced/daemon/fenced_gather.h fenced/daemon/fenced_gather.c fenced/daemon/fenced_neighbours.c \
+	fenced/daemon/fenced_follow.h fenced/daemon/fenced_follow.c
 dist_man_MANS += man/fence_watchdog.8
-fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la $(VOTEQUORUM_LIBS)
+fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclukey.la libclushell.la $(VOTEQUORUM_LIBS)
 
 check_PROGRAMS += test_fenced_watchdog
 TESTS += test_fenced_watchdog tests/cli/test_fence_false_method.sh
@@ -184,7 +192,9 @@ test_fenced_watchdog_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ioctl,--wrap=clu_store_r
 test_fenced_watchdog_LDADD = libfencedask.la libclushell.la $(CMOCKA_LIBS)
 
 dist_hawserlibexec_SCRIPTS += fenced/daemon/fenced_guest
-hawserlibexec_PROGRAMS += fenced_ping
+hawserlibexec_PROGRAMS += fenced_ping fenced_announce
+fenced_announce_SOURCES = fenced/daemon/fenced_announce.c $(FENCED_UDP_SOURCES)
+fenced_announce_LDADD = libfdom.la libclukey.la libclubase.la
 fenced_ping_SOURCES = fenced/daemon/fenced_ping.c
 
 check_PROGRAMS += test_libfenced

@@ -24,6 +24,7 @@ libsim_la_SOURCES = \
 	sim/corosync/sim_ring.c \
 	sim/corosync/sim_ring_form.c \
 	sim/corosync/sim_ring_priv.h \
+	sim/corosync/sim_totem.c sim/corosync/sim_totem.h \
 	sim/machines/sim_agents.c sim/machines/sim_agents.h \
 	sim/machines/sim_copies.c sim/machines/sim_copies.h \
 	sim/machines/sim_definitions.c sim/machines/sim_definitions.h \

@@ -16,6 +16,7 @@
 #include <corosync/votequorum.h>
 
 #include "cman_call.h"
+#include "cman_knet.h"
 #include "libcman_dirty.h"
 #include "libcman_port_lock.h"
 
@@ -187,7 +188,8 @@ static void read_effective(cmap_handle_t h, struct cman_info *info)
 	read_arbiter(h, info->arbiter);
 	info->extra_votes = get_u32(h, CMAN_EXTRA_VOTES_KEY, &extra) && extra;
 	(void)get_u32(h, "runtime.config.totem.token", &info->token_ms);
-	(void)get_u32(h, "runtime.config.totem.consensus", &info->consensus_ms);
+	if (!get_u32(h, CMAN_SAVED_CONSENSUS_KEY, &info->consensus_ms))
+		(void)get_u32(h, "runtime.config.totem.consensus", &info->consensus_ms);
 	for (unsigned l = 0; l < CMAN_MAX_LINKS; l++) {
 		snprintf(key, sizeof(key), "runtime.config.totem.interface.%u.knet_ping_interval", l);
 		if (!get_u32(h, key, &info->ping_interval_ms[l]))

@@ -10,6 +10,9 @@
 #include "clu_core.h"
 #include "cman_plan.h"
 
+/* The configured consensus time, while fenced has lengthened it for an early ring. */
+#define CMAN_SAVED_CONSENSUS_KEY "totem.hawser_consensus"
+
 struct cman_knet {
 	struct qb_ipcc_connection *flow;
 	cmap_handle_t map, stats;

@@ -6,4 +6,4 @@ guide_DATA = doc/guide/README.md doc/guide/first-cluster.md doc/guide/daily-task
 	doc/guide/virtual-machines.md doc/guide/problems.md doc/guide/glossary.md doc/guide/console.md doc/guide/console.png \
 	doc/guide/postgresql.md doc/guide/drbd.md doc/guide/shared-storage.md
 # Reference pages that the guide links to.
-doc_DATA = doc/json.md doc/metrics.md doc/resource-types.md doc/fencing.md doc/gnbd.md doc/peers.md
+doc_DATA = doc/json.md doc/metrics.md doc/resource-types.md doc/fencing.md doc/early-ring.md doc/gnbd.md doc/peers.md

@@ -14,7 +14,7 @@
 struct daemon_conf {
 	int64_t post_join_delay, post_fail_delay;
 	uint32_t agent_timeout, check_interval;
-	bool clean_start, skip_undefined;
+	bool clean_start, skip_undefined, early_ring;
 	const char *agent_path;
 	uint32_t two_node_delay;
 	int64_t two_node_boot_wait;
@@ -42,6 +42,8 @@ static const struct clu_opt daemon_opts[] = {
 	{ "skip_undefined", CLU_OPT_BOOL, 0, 0, "0", NULL,
 		offsetof(struct daemon_conf, skip_undefined), true,
 		"no startup fencing of nodes without a fence method" },
+	{ "early_ring", CLU_OPT_BOOL, 0, 0, "1", NULL,
+		offsetof(struct daemon_conf, early_ring), true, "evidence of a node's death ends corosync's wait for it" },
 	{ "agent_path", CLU_OPT_STRING, 0, 0, "", NULL,
 		offsetof(struct daemon_conf, agent_path), true,
 		"directories, separated by colons, that are searched first for fence agents" },
@@ -116,9 +118,12 @@ void fdom_on_config(struct fdom *d, const struct clu_config *c)
 	fdom_check_config(d, old, v.check_interval);
 	clu_conf_unref(old);
 	d->settings.disk = clu_node_child(clu_conf_root(d->conf), "quorumd") || clu_node_child(clu_conf_root(d->conf), "qdevice");
+	/* qdiskd needs the token's time to elect a new master. */
+	d->settings.early_ring = v.early_ring && !clu_node_child(clu_conf_root(d->conf), "quorumd");
 	d->local.pair.on = is_two_node(clu_conf_root(d->conf));
 	d->local.pair.delay_s = v.two_node_delay;
 	d->local.pair.busy_wins = v.two_node_winner == WINNER_BUSY;
+	d->local.pair.may_claim = !clu_node_attr(clu_node_child(clu_conf_root(d->conf), "fence_daemon"), "two_node_winner");
 	d->local.services.due |= d->local.pair.on;
 	fdom_pair_config(d);
 	fdom_lease_config(d);

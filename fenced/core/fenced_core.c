@@ -54,6 +54,7 @@ struct fdom *fdom_free(struct fdom *d)
 	fdom_runs_free(d);
 	fdom_check_free(d);
 	fdom_probe_free(&d->exec->probe);
+	fdom_inquiry_free(&d->exec->inquiry);
 	clu_conf_unref(d->conf);
 	free(d->exec);
 	free(d);
@@ -110,6 +111,7 @@ static void on_peer(struct fdom *d, const struct clu_peer *p)
 	if (p->kind != CLU_PEER_COROSYNC || p->up)
 		return;
 	d->local.ring.quorate = false;
+	fdom_announce(d, FDOM_CAUSE_COROSYNC);
 	if (d->local.shutdown || d->local.end_waits)
 		clu_out_exit(d->out);
 	else if (fdom_is_member(d))
@@ -131,6 +133,14 @@ static void on_device(struct fdom *d, const struct clu_device *said)
 		fdom_pair_networks(d, said->data);
 	else if (said->what == FDOM_DEVICE_ARBITER)
 		d->local.lease.arbiter.votes = said->id != 0;
+	else if (said->what == FDOM_DEVICE_OVERDUE)
+		fdom_on_overdue(d, said);
+	else if (said->what == FDOM_DEVICE_TOTEM)
+		fdom_on_totem(d, said->data);
+	else if (said->what == FDOM_DEVICE_CHANNEL)
+		fdom_on_channel(d, said);
+	else if (said->what == FDOM_DEVICE_DATAGRAM)
+		fdom_on_datagram(d, said);
 	else
 		fdom_on_silent(d, said);
 }
@@ -146,6 +156,10 @@ static uint64_t fdom_deadline(const void *core)
 		first = fdom_restore_deadline(d);
 	if (fdom_lease_deadline(d) < first)
 		first = fdom_lease_deadline(d);
+	if (fdom_early_deadline(d) < first)
+		first = fdom_early_deadline(d);
+	if (d->local.channel.greet_ms && d->local.channel.greet_ms < first)
+		first = d->local.channel.greet_ms;
 	if (fdom_expel_deadline(d) < first)
 		first = fdom_expel_deadline(d);
 	for (unsigned i = 0; i < d->domain.n_nodes && master && fdom_gate(d); i++) {
@@ -203,7 +217,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	switch (ev->type) {
 	case CLU_EV_START:
 		d->self = ev->u.start.nodeid;
-		d->local.origin = ev->u.start.incarnation;
+		d->local.origin = d->local.channel.incarnation = ev->u.start.incarnation;
 		fdom_storage_look(d);
 		if (d->conf)
 			fdom_lease_config(d);
@@ -253,6 +267,8 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 			fdom_evidence_stored(d, ev->u.stored.result);
 		else if (ev->u.stored.id == FDOM_STORE_LOANS)
 			fdom_loan_stored(d, ev->u.stored.result);
+		else if (ev->u.stored.id == FDOM_STORE_RECORD)
+			fdom_record_stored(d, ev->u.stored.result);
 		break;
 	case CLU_NEVENTS:
 		d->local.ignored++;
@@ -269,6 +285,9 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	fdom_services_progress(d);
 	fdom_pair_progress(d);
 	fdom_lease_progress(d);
+	fdom_channel_progress(d);
+	fdom_paths_progress(d);
+	fdom_early_progress(d);
 	fdom_runs_check(d);
 	d->local.overtaken = false;
 	fdom_runs_start(d);

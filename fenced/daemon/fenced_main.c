@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "clu_log.h"
@@ -15,6 +14,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
+#include "fenced_boot.h"
 #include "fenced_core.h"
 #include "fenced_evidence.h"
 #include "fenced_holdings.h"
@@ -83,34 +83,6 @@ static const struct clu_daemon_opt opts[] = {
 		set_post_fail },
 };
 
-static void read_line(const char *path, char *ret, int size)
-{
-	FILE *f = fopen(path, "re");
-
-	if (!f || !fgets(ret, size, f))
-		*ret = '\0';
-	if (f)
-		fclose(f);
-}
-
-/* Containers share the kernel's boot id, so the start time of process 1 is added. Without both, every start counts as a boot. */
-static uint64_t read_boot(void)
-{
-	char id[64], stat[1024];
-	unsigned long long started;
-	const char *fields;
-
-	read_line("/proc/sys/kernel/random/boot_id", id, sizeof(id));
-	read_line("/proc/1/stat", stat, sizeof(stat));
-	fields = strrchr(stat, ')');
-	for (int i = 2; fields && i < 22; i++)
-		fields = strchr(fields + 1, ' ');
-	if (!*id || !fields)
-		return (uint64_t)time(NULL);
-	started = strtoull(fields, NULL, 10);
-	return (strtoull(id, NULL, 16) << 32 ^ started) | UINT64_C(1) << 63;
-}
-
 static void read_evidence(struct fdom *d)
 {
 	struct clu_buf text = CLU_BUF_INIT;
@@ -142,18 +114,20 @@ static bool read_loans(struct fdom *d, const char **why)
 
 static void *core_new(void *opt_ctx, const char **why)
 {
-	static char evidence_file[PATH_MAX], loan_file[PATH_MAX], ping_program[PATH_MAX];
+	static char evidence_file[PATH_MAX], loan_file[PATH_MAX], record_file[PATH_MAX], ping_program[PATH_MAX];
 	struct fdom *d;
 
 	snprintf(evidence_file, sizeof(evidence_file), "%s/" FDOM_EVIDENCE_FILE, clu_path(CLU_PATH_STATE));
 	snprintf(loan_file, sizeof(loan_file), "%s/fenced.loans", clu_path(CLU_PATH_STATE));
 	snprintf(ping_program, sizeof(ping_program), "%s/fenced_ping", clu_path(CLU_PATH_LIBEXEC));
+	snprintf(record_file, sizeof(record_file), "%s/" FDOM_RECORD_FILE, clu_path(CLU_PATH_STATE));
+	options.record_file = record_file;
 	options.evidence_file = evidence_file;
 	options.loan_file = loan_file;
 	options.marks_membership = true;
 	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
-	options.boot = read_boot();
+	options.boot = fenced_boot();
 	options.services_left = fenced_count_services();
 	options.abandoned = fenced_abandoned();
 	options.holdings = fenced_holdings;

@@ -84,7 +84,7 @@ int fenced_networks_update(struct fdom_networks *all)
 		struct fdom_network old = all->of[i];
 		char name[IF_NAMESIZE];
 
-		old.carrier = false;
+		old.carrier = old.has_clients = false;
 		if (if_indextoname(old.ifindex, name) && !has_carrier(list, name))
 			fdom_networks_add(&now, &old);
 	}

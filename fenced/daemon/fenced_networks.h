@@ -10,5 +10,7 @@
  * and routes. Returns 0, or a negative errno and leaves the list as it is.
  */
 int fenced_networks_update(struct fdom_networks *all);
+/* Sets has_clients where a neighbour has answered so recently. Returns 0 or a negative errno. */
+int fenced_networks_find_clients(struct fdom_networks *all, uint64_t within_ms);
 
 #endif

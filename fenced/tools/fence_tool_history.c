@@ -14,6 +14,7 @@
 static const char *name_of(const char *event)
 {
 	static const char *const names[][2] = {
+		{ "fdom.early", "dead" },
 		{ "fdom.victim", "victim" },
 		{ "fdom.fail", "failed" },
 		{ "fdom.method", "fell back" },

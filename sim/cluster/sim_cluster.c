@@ -17,6 +17,7 @@
 #include "sim_signs.h"
 #include "sim_tools.h"
 #include "sim_tracks.h"
+#include "sim_totem.h"
 #include "sim_types.h"
 #include "sim_watchdog.h"
 
@@ -83,6 +84,8 @@ static void device(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind
 		sim_qdisk_act(w, n->id, a);
 	else if (k == SIM_FENCED && a->u.device.what == FDOM_DEVICE_MARK)
 		n->joined_boot = a->u.device.id ? n->boot : 0;
+	else if (k == SIM_FENCED && (a->u.device.what == FDOM_DEVICE_TOTEM || a->u.device.what == FDOM_DEVICE_DATAGRAM))
+		sim_totem_act(w, n, a);
 	else if (k == SIM_FENCED)
 		sim_watchdog_act(w, n->id, a);
 }
@@ -198,6 +201,7 @@ struct sim_world *sim_world_free(struct sim_world *w)
 	sim_cmand_free(w);
 	sim_dlm_free(w);
 	free(w->qnetd);
+	free(w->totem);
 	free(w->gnbd);
 	free(w->copies);
 	sim_parse_free(w);

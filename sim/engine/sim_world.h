@@ -129,6 +129,7 @@ struct sim_power {
 	bool no_mains;
 	bool bmc_local;		/* its BMC is reached from the node's own side of the network only */
 	enum sim_switch_state bmc, strips;	/* the BMC, and the strips that it hangs on */
+	uint64_t false_off_us;	/* until then the BMC reports the node as off */
 	uint64_t bmc_since_us;	/* in its present state */
 	struct sim_outlet outlet[SIM_MAX_OUTLETS];
 	unsigned n_outlets;
@@ -296,6 +297,7 @@ struct sim_world {
 	sim_nodes fenced_by[SIM_MAX_NODES + 1];	/* per victim: whose agents said that they switched it */
 	struct sim_quorum_rules quorum;
 	struct sim_qdisk *qdisk;	/* NULL: none */
+	struct sim_totem *totem;	/* NULL: fenced sees no overdue token, and has no datagrams */
 	struct sim_qnetd *qnetd;	/* NULL: none */
 	struct sim_cmand *cmand;	/* NULL: no cmand runs */
 	struct sim_dlm *dlm;	/* NULL: no dlmd runs */

@@ -262,11 +262,11 @@ static void begin(struct sim_world *w, unsigned node, uint64_t id, uint64_t dela
 }
 
 /* Says what the outlet or the machine is: 0 on, 2 off, 1 when it does not answer. */
-static int status_of(const struct sim_node *v, int outlet)
+static int status_of(const struct sim_world *w, const struct sim_node *v, int outlet)
 {
 	if (outlet >= 0)
 		return v->pw.outlet[outlet].off ? 2 : 0;
-	return v->power && v->pw.bmc != SIM_SWITCH_FOREIGN ? 0 : 2;
+	return v->power && v->pw.bmc != SIM_SWITCH_FOREIGN && w->now_us >= v->pw.false_off_us ? 0 : 2;
 }
 
 static bool reached(const struct sim_world *w, unsigned by, const struct sim_node *v, int outlet)
@@ -362,7 +362,7 @@ unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_ru
 		works = works && (state == SIM_SWITCH_LATE || sim_chance(w, 300));
 		effect_us = o.outlet < 0 ? *took_us + sim_rnd(w, 30000) * MS : deadline_us - 1;
 	} else if (!o.off && !o.on) {
-		end->exit_code = answers ? status_of(v, o.outlet) : 1;
+		end->exit_code = answers ? status_of(w, v, o.outlet) : 1;
 	} else {
 		end->exit_code = answers ? 0 : 1;
 	}

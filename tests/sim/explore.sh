@@ -48,6 +48,12 @@ else
 	echo "FAIL explore of pairs: look at one with: hasim seed N --pair --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --early --seeds 1..60 && "$hasim" explore --jobs 2 --early --pair --seeds 1..60; then
+	echo "PASS explore with early rings"
+else
+	echo "FAIL explore with early rings: look at one with: hasim seed N --early [--pair] --trace"
+	bad=1
+fi
 if "$hasim" explore --jobs 2 --rooms --seeds 1..60; then
 	echo "PASS explore of two rooms"
 else

@@ -33,6 +33,7 @@ static void usage(FILE *f)
 	      "  --replication  a replicated service with lagging standbys, lost disks and total outages\n"
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --rooms   another kind of history: two rooms with qnetd and watchdogs\n"
+	      "  --early   adds early rings to any kind of history, with true and false evidence\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -127,6 +128,7 @@ int main(int argc, char **argv)
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "gnbd", no_argument, NULL, 'G' },
 		{ "rules", no_argument, NULL, 'R' },
+		{ "early", no_argument, NULL, '7' },
 		{ "rooms", no_argument, NULL, '2' },
 		{ "pair", no_argument, NULL, 'P' },
 		{ "replication", no_argument, NULL, 'C' },
@@ -197,6 +199,9 @@ int main(int argc, char **argv)
 			break;
 		case 'R':
 			o.with |= SIM_WITH_RULES;
+			break;
+		case '7':
+			o.with |= SIM_WITH_EARLY;
 			break;
 		case '2':
 			o.with |= SIM_WITH_ROOMS;

@@ -30,7 +30,7 @@ libhasim_a_SOURCES = \
 	tests/sim/workload/sim_requests_bad.c \
 	tests/sim/workload/sim_requests_ccs.c \
 	tests/sim/workload/sim_requests_fence.c \
-	tests/sim/workload/sim_sign_faults.c \
+	tests/sim/workload/sim_sign_faults.c tests/sim/workload/sim_early_faults.c \
 	tests/sim/workload/sim_watchdog_faults.c \
 	tests/sim/script/sim_expect.c tests/sim/script/sim_expect.h \
 	tests/sim/script/sim_fault_text.c tests/sim/script/sim_fault_text.h \

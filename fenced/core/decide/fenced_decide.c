@@ -6,7 +6,7 @@
  *
  *   first turn   node
  *   0, 1         the first and the second of the agreed order; 2, 3 while the order changes (fenced_pair.c)
- *   4 to 7       the same, if the node is unhealthy, has just stalled or has lost its uplink
+ *   4 to 7       the same, if the node is unhealthy, has just stalled, has lost its uplink or has yielded
  *   8 to 11      the same, if the node can run no service
  *
  * An outage of the fence devices would use up the other node's lead. So a node counts its turns anew from the moment at which
@@ -73,7 +73,7 @@ static void wait_for_retry(const struct fdom_facts *f, struct fdom_verdict *v)
 
 unsigned fdom_first_turn(const struct fdom_race *r, enum clu_fitness fitness)
 {
-	unsigned rank = fitness == CLU_UNAVAILABLE ? 2 : fitness == CLU_IMPAIRED || r->stalled || r->unplugged;
+	unsigned rank = fitness == CLU_UNAVAILABLE ? 2 : fitness == CLU_IMPAIRED || r->stalled || r->unplugged || r->yielded;
 
 	return r->order + rank * FDOM_ORDERS;
 }
@@ -109,6 +109,25 @@ static uint64_t next_own_turn(const struct fdom_facts *f)
 	return v.at_ms;
 }
 
+/*
+ * A peer that will not use the first turn leaves it to this node. One that is only silent keeps the first quarter, in case it is
+ * about to wake up.
+ */
+static bool takes_first_turn(const struct fdom_facts *f, uint64_t start_ms, struct fdom_verdict *v)
+{
+	const struct fdom_race *r = &f->race;
+
+	if (v->at_ms >= start_ms + r->lead_ms / 2)
+		return false;
+	if (r->unopposed)
+		return true;
+	if (!f->peer.deserted || !f->peer.reachable || fdom_first_turn(r, f->fitness) != 1)
+		return false;
+	v->probe_devices = f->stage == FDOM_STAGE_ATTEMPT;
+	wait_until(v, start_ms + r->lead_ms / 4, FDOM_WAIT_TURN);
+	return true;
+}
+
 static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 {
 	const struct fdom_race *r = &f->race;
@@ -123,6 +142,8 @@ static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 		wait_until(v, CLU_NEVER, FDOM_WAIT_DELAY);
 		return;
 	}
+	if (takes_first_turn(f, start_ms, v))
+		return;
 	wait_until(v, start_ms + (first + (r->by_file && f->attempts ? 2 : 0)) * turn_ms(r), FDOM_WAIT_TURN);
 	if (first && f->stage == FDOM_STAGE_ATTEMPT) {
 		v->probe_devices = true;

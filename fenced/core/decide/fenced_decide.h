@@ -42,6 +42,8 @@ struct fdom_race {
 	bool by_file; /* the order comes from delay attributes, which the agents apply */
 	bool stalled; /* this node has stood still for long enough to have caused the split */
 	bool unplugged; /* this node had lost its uplink (fenced_uplink.h) */
+	bool yielded; /* this node has granted the peer's claim to the first turn (fenced_paths.c) */
+	bool unopposed; /* the peer has granted this node's claim, or is dead by evidence */
 	uint64_t lead_ms; /* 0: the nodes take no turns */
 	uint64_t agent_delays_ms; /* the sum of the delay attributes, of the node that has more */
 };
@@ -54,6 +56,7 @@ struct fdom_peer_signs {
 	bool reachable; /* one of its fence methods answers ... */
 	uint64_t reachable_ms; /* ... and has done so in every probe since then */
 	bool off; /* says a method that has reported the running peer as on */
+	bool deserted; /* it is silent even in the network of the fence devices */
 	enum fdom_addresses {
 		FDOM_ADDRESSES_UNKNOWN,
 		FDOM_ADDRESSES_ANSWER,

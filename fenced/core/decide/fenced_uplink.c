@@ -9,6 +9,7 @@
 
 #define LINK_UP 1u
 #define LINK_DOWN 2u
+#define LINK_IDLE 4u /* up, and without clients */
 
 static bool contains(const struct fdom_network *net, const struct fdom_network *host)
 {
@@ -27,18 +28,26 @@ void fdom_networks_add(struct fdom_networks *all, const struct fdom_network *net
 		all->of[all->n++] = *net;
 }
 
-/* LINK_UP and LINK_DOWN of the interfaces in the host's network. */
+const struct fdom_network *fdom_networks_find(const struct fdom_networks *all, const struct fdom_network *host)
+{
+	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++)
+		if (contains(n, host))
+			return n;
+	return NULL;
+}
+
+/* The LINK_ bits of the interfaces in the host's network. */
 static unsigned links_to(const struct fdom_networks *all, const struct fdom_network *host)
 {
 	unsigned links = 0;
 
 	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++)
 		if (contains(n, host))
-			links |= n->carrier ? LINK_UP : LINK_DOWN;
+			links |= n->carrier ? LINK_UP | (n->has_clients ? 0 : LINK_IDLE) : LINK_DOWN;
 	return links;
 }
 
-static bool read_address(const char *address, struct fdom_network *ret)
+bool fdom_address_read(const char *address, struct fdom_network *ret)
 {
 	char text[INET6_ADDRSTRLEN];
 
@@ -57,11 +66,18 @@ static unsigned floating_links(const struct fdom_networks *all, const struct clu
 		const struct clu_res res = clu_res_of(n, defaults);
 		struct fdom_network host;
 
-		if (read_address(clu_res_address(&res), &host) && clu_res_truth(clu_res_attr(&res, "monitor_link")) != 0)
+		if (fdom_address_read(clu_res_address(&res), &host) && clu_res_truth(clu_res_attr(&res, "monitor_link")) != 0)
 			links |= links_to(all, &host);
 		links |= floating_links(all, n, defaults);
 	}
 	return links;
+}
+
+bool fdom_uplink_has_clients(const struct fdom_networks *all, const struct clu_conf *conf)
+{
+	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
+
+	return floating_links(all, rm, clu_node_child(rm, "resource-defaults")) == LINK_UP;
 }
 
 /* One dead network of several does not count: its address may be unused, or lie on a direct cable. */

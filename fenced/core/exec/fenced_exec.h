@@ -3,6 +3,7 @@
 #ifndef FENCED_EXEC_H
 #define FENCED_EXEC_H
 
+#include "fenced_early.h"
 #include "fenced_evidence.h"
 #include "fenced_status.h"
 
@@ -99,6 +100,9 @@ struct fdom_exec {
 	struct fdom_check check;
 	struct fdom_proof_rounds proof;
 	struct fdom_probe probe;
+	struct fdom_early early;
+	struct fdom_inquiry inquiry;
+	struct fdom_consent consent;
 	struct fdom_evidence evidence;
 	struct fdom_evidence_file evidence_file;
 };

@@ -27,6 +27,7 @@ void fdom_restore_progress(struct fdom *d);
 bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok); /* false: none of ours */
 
 /* fenced_prepare.c */
+void fdom_prepare(struct fdom *d, uint32_t nodeid); /* this node will be the master if that one is lost */
 uint64_t fdom_prepared_open(struct fdom *d, const struct fdom_run *r); /* the id of the agent that now acts; 0: none waits */
 bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c); /* false: none of ours */
 

@@ -56,10 +56,12 @@ static void start_gated(struct fdom *d, uint32_t nodeid, const struct fence_step
 		"the node is silent: its fence agent logs in, and switches nothing yet", "device=%s", s->device);
 }
 
-static void prepare(struct fdom *d, uint32_t nodeid)
+void fdom_prepare(struct fdom *d, uint32_t nodeid)
 {
 	struct fence_plan *plan = NULL;
 
+	if (!d->opt.can_prepare || !d->conf || !d->local.ring.quorate || d->local.leave.wanted || d->settings.timing.post_fail_s)
+		return;
 	/* A plan that cannot be built is reported by the fencing itself. */
 	if (prepared_for(d, nodeid) || d->exec->n_prepared == CLU_MAX_NODES ||
 		fdom_plan(d, nodeid, FENCE_PLAN_RECOVER, &plan) < 0)
@@ -99,11 +101,10 @@ void fdom_on_silent(struct fdom *d, const struct clu_device *sign)
 	for (struct fdom_prepared *p = d->exec->prepared; p < d->exec->prepared + d->exec->n_prepared; p++)
 		if (!is_silent(d, p->nodeid) && p->until_ms != CLU_NEVER && p->until_ms > d->now_ms + LINGER_MS)
 			p->until_ms = d->now_ms + LINGER_MS;
-	if (!d->opt.can_prepare || !d->conf || !d->local.ring.quorate || d->local.leave.wanted ||
-		d->settings.timing.post_fail_s || !would_be_master(d))
+	if (!would_be_master(d))
 		return;
 	for (unsigned i = 0; i < d->local.n_silent; i++)
-		prepare(d, d->local.silent[i]);
+		fdom_prepare(d, d->local.silent[i]);
 }
 
 uint64_t fdom_prepared_open(struct fdom *d, const struct fdom_run *r)

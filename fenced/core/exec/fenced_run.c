@@ -331,7 +331,7 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 
 	if (!r) {
 		if (!fdom_restore_ended(d, c, ok) && !fdom_prepared_ended(d, c) && !fdom_check_ended(d, c) &&
-			!fdom_describe_ended(d, c) && !fdom_probe_ended(d, c))
+			!fdom_describe_ended(d, c) && !fdom_probe_ended(d, c) && !fdom_inquiry_ended(d, c))
 			d->local.ignored++;
 		return;
 	}

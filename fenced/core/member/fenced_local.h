@@ -8,10 +8,13 @@
 #include "fenced.pb-c.h"
 #include "fenced_decide.h"
 #include "fenced_domain.h"
+#include "fenced_totem.h"
 #include "fenced_uplink.h"
 
 #define FDOM_MAX_PENDING 64
 #define FDOM_MAX_HOLDS 8
+#define FDOM_MAX_PATHS 32
+#define FDOM_PATHS_MS 60000u /* how often a sound pair tries its paths */
 
 /* A set of fence_step.target. */
 struct fdom_targets {
@@ -45,6 +48,32 @@ struct fdom_expulsion {
 	uint64_t due_ms; /* of the kill request */
 };
 
+/* What datagrams and inquiries have shown of one incarnation (fenced_datagram.h). A time of 0 is never. */
+struct fdom_contact {
+	uint64_t incarnation;
+	uint64_t serial, heard_ms; /* of its newest datagram */
+	uint64_t pong, consent; /* our newest serials that it has answered */
+	uint64_t joins; /* beside its consent */
+	unsigned greetings;
+	unsigned causes; /* a bit for each that it has announced */
+	enum fdom_cause announced;
+	uint64_t announced_ms;
+	uint64_t on_ms, off_ms; /* by its power devices */
+	uint64_t ask_ms, paid_ms; /* bound the rate of inquiries */
+	bool prepared;
+	uint64_t excluded_ms; /* we forced a ring without it */
+	uint64_t beside_devices_ms; /* it was heard in the network of the fence devices */
+	uint64_t claim_ms, granted_ms; /* its claim that we have granted, by its clock; ours that it has granted */
+};
+
+struct fdom_channel {
+	bool open;
+	uint64_t incarnation, serial;
+	uint64_t greet_ms; /* 0: no greeting is under way */
+	bool is_overdue;
+	struct fdom_overdue overdue; /* the last absence of the token */
+};
+
 struct fdom_node_local {
 	bool stopped_serving; /* by its last storage report; outlasts its leave */
 	uint64_t cut_seq; /* no victim up to this number can reach its disks; sent again for each newcomer */
@@ -64,6 +93,7 @@ struct fdom_node_local {
 		uint64_t here_ms; /* at its first loan; 0: there was none */
 	} loan;
 	struct fdom_expulsion expel;
+	struct fdom_contact contact;
 	struct fdom_victim_local v;
 };
 
@@ -146,12 +176,19 @@ struct fdom_pair {
 	bool on; /* two_node */
 	uint32_t favoured; /* the node that the delay attributes of cluster.conf let win; 0 = none */
 	bool busy_wins;
+	bool may_claim; /* cluster.conf names no winner */
 	uint32_t delay_s;
 	uint64_t agent_delays_ms; /* of the node that has more */
 	uint32_t token_ms;
 	uint64_t stalled_until_ms; /* a loss before then may come from our own stall */
 	uint64_t unplugged_until_ms; /* ... or from the loss of our uplink; CLU_NEVER while that lasts */
+	uint64_t yielded_until_ms; /* in a loss before then the peer may take the first turn */
 	struct fdom_networks networks;
+	struct fdom_paths {
+		struct fdom_network to[FDOM_MAX_PATHS]; /* the peer's addresses in our networks */
+		unsigned n;
+		uint64_t sent_ms;
+	} paths;
 	enum { FDOM_GIVE_NONE,
 		FDOM_GIVE_SENT,
 		FDOM_GIVE_DELIVERED } give;
@@ -251,6 +288,7 @@ struct fdom_local {
 	struct fdom_absent absent;
 	struct fdom_self_report report;
 	struct fdom_outage outage;
+	struct fdom_channel channel;
 	struct fdom_join join;
 	struct fdom_leave leave;
 	struct fdom_peer peer;

@@ -19,6 +19,7 @@ struct fdom_settings {
 	struct fdom_timing timing;
 	const char *agent_path; /* in conf */
 	bool clean_start, skip_undefined;
+	bool early_ring;
 	bool disk; /* conf has a quorum disk or a quorum device */
 	bool alone; /* conf lets a node be quorate without any other: by the disk's votes, or as one of two */
 };
@@ -69,6 +70,7 @@ const struct fdom_node *fdom_pair_peer(const struct fdom *d); /* the other membe
 struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n); /* n: still a member */
 struct fdom_race fdom_pair_unmet(const struct fdom *d, const struct fdom_node *n); /* n: missing at the start */
 void fdom_pair_race(struct fdom *d, const struct fdom_node *n, struct fdom_race race); /* n has become a victim */
+bool fdom_pair_is_fit_second(const struct fdom *d, const struct fdom_node *peer); /* if the split came now */
 void fdom_pair_hung(struct fdom *d, uint64_t hung_ms);
 void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks);
 uint32_t fdom_pair_weight(const struct fdom *d); /* of a state that has been at work */

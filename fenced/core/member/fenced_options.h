@@ -44,13 +44,15 @@ struct fdom_options {
 	const char *ping_program; /* fenced_ping; NULL: no address is ever known to be silent */
 	const char *evidence_file; /* keeps what the fence methods said (fenced_evidence.c); may be NULL */
 	const char *loan_file; /* fenced_loan.h; NULL: this node lends its vote to nobody */
+	const char *record_file; /* for fenced_announce; may be NULL */
 	bool marks_membership; /* by FDOM_DEVICE_MARK */
 	bool no_scheduled_check; /* for rg_test, which shows failures only ... */
 	bool devices_are_proven; /* ... and assumes that a check has succeeded */
 };
 
 enum fdom_device {
-	FDOM_DEVICE_SILENT, /* event. data: the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h) */
+	/* event. data: the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h). id: the last token's time */
+	FDOM_DEVICE_SILENT,
 	/* action. data: the path of the watchdog, id: its time-out in ms. Answered by an event: result, and the reason as data */
 	FDOM_DEVICE_ARM,
 	/* action: feed the watchdog, if the clock is still before `id`. event: its result has changed */
@@ -60,7 +62,19 @@ enum fdom_device {
 	FDOM_DEVICE_MARK, /* action. id 1: this node has joined the domain; 0: it has left in order */
 	FDOM_DEVICE_NETWORKS, /* event. data: struct fdom_networks */
 	FDOM_DEVICE_ARBITER, /* event. id: 1 while corosync has the vote of qnetd, else 0 */
+	FDOM_DEVICE_OVERDUE, /* event. data: struct fdom_overdue (fenced_totem.h); none: the token is back */
+	FDOM_DEVICE_TOTEM, /* action. data: struct fdom_totem_order. Answered by an event with struct fdom_totem */
+	FDOM_DEVICE_CHANNEL, /* event. id: 1 while datagrams can be sent. data: the key file and the addresses, for record_file */
+	/*
+	 * event. data: an authentic FdomDatagram.
+	 * action. id: the node. data: a struct fdom_network with its address (none: corosync's links), then the FdomDatagram.
+	 */
+	FDOM_DEVICE_DATAGRAM,
 };
+
+#define FDOM_PORT "5412" /* UDP; the last of the range that firewalls open for corosync */
+#define FDOM_RECORD_FILE "fenced.announce" /* in the folder of durable state */
+#define FDOM_RECORD_HEADER "hawser announce 1\n"
 
 #define FDOM_JOINED_FILE "fenced.joined" /* in the run-time folder; exists between those two, and outlives fenced */
 

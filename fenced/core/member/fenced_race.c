@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This node's place in the race of a two_node cluster, from the order that fenced_pair.c has agreed. */
 #include "clu_opt.h"
-#include "fenced_member.h"
+#include "fenced_datagram.h"
 
 #define NEWS_MS 5000 /* for corosync's news to reach a daemon on a busy machine */
 
@@ -68,6 +68,27 @@ static unsigned order(const struct fdom *d, const struct fdom_node *peer)
 	return d->domain.first != d->self;
 }
 
+bool fdom_pair_is_fit_second(const struct fdom *d, const struct fdom_node *peer)
+{
+	const struct fdom_pair *p = &d->local.pair;
+
+	return !p->favoured && order(d, peer) == 1 && d->local.services.fitness == CLU_FIT && d->now_ms >= p->stalled_until_ms &&
+	       d->now_ms >= p->unplugged_until_ms && d->now_ms >= p->yielded_until_ms;
+}
+
+static bool is_recent(const struct fdom *d, uint64_t at_ms)
+{
+	return at_ms && d->now_ms < at_ms + d->local.pair.token_ms;
+}
+
+static bool is_unopposed(const struct fdom *d, const struct fdom_node *n)
+{
+	const struct fdom_contact *c = fdom_contact(n);
+
+	return (is_recent(d, c->excluded_ms) && c->heard_ms < c->excluded_ms) ||
+	       (is_recent(d, c->granted_ms) && fdom_pair_is_fit_second(d, n));
+}
+
 struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
 {
 	if (!d->local.pair.on || fdom_pair_peer(d) != n)
@@ -79,6 +100,8 @@ struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
 		.by_file = d->local.pair.favoured != 0,
 		.stalled = d->now_ms < d->local.pair.stalled_until_ms,
 		.unplugged = d->now_ms < d->local.pair.unplugged_until_ms,
+		.yielded = d->now_ms < d->local.pair.yielded_until_ms,
+		.unopposed = is_unopposed(d, n),
 		.lead_ms = lead_ms(d, n),
 		.agent_delays_ms = d->local.pair.agent_delays_ms,
 	};
@@ -109,7 +132,7 @@ void fdom_pair_race(struct fdom *d, const struct fdom_node *n, struct fdom_race 
 		clu_out_note(d->out, CLU_WARNING, "fdom.unmet", fdom_name(d, n->nodeid), "", "",
 			"it may be serving, so this node waits for it; fence_tool ls tells how to go on alone", "boot_wait_s=%lld",
 			(long long)d->settings.timing.boot_wait_s);
-	else if (race.lead_ms && turn >= (race.by_file ? FDOM_ORDERS : 1))
+	else if (race.lead_ms && !race.unopposed && turn >= (race.by_file ? FDOM_ORDERS : 1))
 		clu_out_note(d->out, CLU_NOTICE, "fdom.pair", fdom_name(d, n->nodeid), "", "",
 			"if this is a split, that node fences first; this node waits for it", "wait_ms=%llu fitness=%d stalled=%d",
 			(unsigned long long)(turn * (race.lead_ms + race.agent_delays_ms)), (int)d->local.services.fitness,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The facts about a victim that fdom_decide() needs, by this node's clock and knowledge. */
-#include "fenced_member.h"
+#include "fenced_datagram.h"
 
 void fdom_delay_begin(struct fdom *d, const struct fdom_node *n, bool join)
 {
@@ -27,6 +27,19 @@ void fdom_delay_restart(struct fdom *d)
 void fdom_peer_forget(struct fdom *d, uint32_t nodeid)
 {
 	d->local.peer = (struct fdom_peer){ .nodeid = nodeid, .signs.since_ms = d->now_ms, .forgotten = true };
+}
+
+/*
+ * The peer needs the network of the fence devices to fence this node, and sends there while it misses the token or has a victim.
+ * That path was sound before the loss, and the peer's device has answered through it while the token was away.
+ */
+static bool is_deserted(const struct fdom *d, const struct fdom_node *n)
+{
+	const struct fdom_contact *c = fdom_contact(n);
+	const struct fdom_overdue *o = &d->local.channel.overdue;
+
+	return d->local.channel.open && c->beside_devices_ms && d->now_ms < c->beside_devices_ms + 2 * FDOM_PATHS_MS &&
+	       c->on_ms > o->token_at_ms && c->heard_ms < o->token_at_ms + o->times.token_ms / 2 && !n->present;
 }
 
 struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n, enum fdom_stage stage)
@@ -56,6 +69,7 @@ struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n
 	if (d->local.pair.on && (n->local->v.race.kind != FDOM_RACE_BOOT || n->v.report != FDOM_REPORT_BUSY)) {
 		f.race = n->local->v.race;
 		f.peer = d->local.peer.signs;
+		f.peer.deserted = is_deserted(d, n);
 	}
 	return fdom_decide(&f);
 }

@@ -95,6 +95,8 @@ static void turn_text(const struct fdom *d, const struct fdom_race *r, uint64_t 
 		why = "this node is drained or its rgmanager was stopped, or its standby is out of sync, so that node fences first";
 	else if (r->unplugged)
 		why = "this node has lost the link to its clients, so that node fences first";
+	else if (r->yielded)
+		why = "that node still serves its clients, so it fences first";
 	else if (r->stalled)
 		why = "this node has just stalled, so that node fences first";
 	else if (d->local.services.fitness == CLU_IMPAIRED)

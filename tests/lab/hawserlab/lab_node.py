@@ -84,6 +84,11 @@ class Node:
         epoch) from which on nothing left the node: on a busy machine this call takes a while."""
         return float(self.switch("crash"))
 
+    def lose_power(self) -> float:
+        """Like crash(), but the BMC knows it."""
+        write_file(self.folder + "/power", "0\n")
+        return float(self.switch("crash"))
+
     def power_off(self):
         self.switch("set", "power", "0")
 

@@ -8,6 +8,7 @@
 void sim_cmand_draw(struct sim_plan *p, uint64_t seed, bool always);
 void sim_deaf_draw(struct sim_plan *p, uint64_t seed);
 void sim_dlm_draw(struct sim_plan *p, uint64_t seed, bool always);
+void sim_early_draw(struct sim_plan *p, uint64_t seed);
 void sim_gnbd_draw(struct sim_plan *p, uint64_t seed);
 void sim_qdisk_draw(struct sim_plan *p, uint64_t seed, bool always);
 void sim_signs_draw(struct sim_plan *p, uint64_t seed, bool always);

@@ -20,6 +20,7 @@
 #include "sim_requests.h"
 #include "sim_rules.h"
 #include "sim_signs.h"
+#include "sim_totem.h"
 #include "sim_types.h"
 #include "sim_watchdog.h"
 
@@ -280,6 +281,10 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },
 	{ .name = "by-hand", .args = { SIM_ARG_NODE, SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_by_hand,
 		.calm = sim_by_hand_end },
+	/* Drawn for the histories with early rings. */
+	{ .name = "totem", .run = sim_run_totem },
+	{ .name = "announce", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE }, .choices = sim_announcements, .run = sim_run_announce },
+	{ .name = "false-off", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_false_off },
 	/* Drawn for the histories of a pair. */
 	{ .name = "unplug", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_unplug },
 	/* Drawn for the histories of two rooms. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim_requests.h"
+#include "sim_totem.h"
 
 #define SALT_OF_PAIRS 0x70616972
 #define SECOND UINT64_C(1000000)
@@ -34,8 +35,11 @@ static void draw_conf(struct sim_dice *d, struct clu_buf *ret)
 			"<clusternode name=\"n%u\" nodeid=\"%u\"><fence><method name=\"bmc\"><device name=\"bmc%u\"%s/></method>"
 			"</fence></clusternode>\n",
 			i, i, i, i == favoured ? " delay=\"15\"" : "");
-	clu_buf_str(ret, "</clusternodes>\n<fencedevices>\n<fencedevice name=\"bmc1\" agent=\"fence_ipmilan\"/>\n"
-			 "<fencedevice name=\"bmc2\" agent=\"fence_ipmilan\"/>\n</fencedevices>\n<rm>\n");
+	clu_buf_str(ret, "</clusternodes>\n<fencedevices>\n");
+	for (unsigned i = 1; i <= 2; i++)
+		clu_buf_printf(ret, "<fencedevice name=\"bmc%u\" agent=\"fence_ipmilan\" ipaddr=\"" SIM_DEVICE_NETWORK "10%u\"/>\n",
+			i, i);
+	clu_buf_str(ret, "</fencedevices>\n<rm>\n<resources><ip address=\"" SIM_CLIENT_NETWORK "200\"/></resources>\n");
 	for (unsigned i = 0; i < services; i++)
 		clu_buf_printf(ret, "<service name=\"s%u\"><script name=\"a%u\" file=\"/a%u\"/></service>\n", i, i, i);
 	clu_buf_str(ret, "</rm>\n</cluster>\n");

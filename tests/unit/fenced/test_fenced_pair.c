@@ -308,12 +308,13 @@ static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
 		bool waits;
 		struct fdom_networks all;
 	} rows[] = {
-		{ true, { 1, { { 1, 4, false, 25, { 192, 0, 2, 127 } } } } },
-		{ false, { 1, { { 1, 4, false, 25, { 192, 0, 2, 129 } } } } },
-		{ false, { 1, { { 1, 16, false, 24, { 192, 0, 2 } } } } },
-		{ false, { 2, { { 1, 4, false, 24, { 192, 0, 2, 7 } }, { 2, 4, true, 24, { 192, 0, 2, 8 } } } } },
-		{ true, { 1, { { 1, 16, false, 64, { 0x20, 1, 0xd, 0xb8 } } } } },
-		{ false, { 2, { { 1, 16, false, 64, { 0x20, 1, 0xd, 0xb8 } }, { 2, 4, true, 24, { 192, 0, 2, 8 } } } } },
+		{ true, { 1, { { 1, 4, false, false, 25, { 192, 0, 2, 127 } } } } },
+		{ false, { 1, { { 1, 4, false, false, 25, { 192, 0, 2, 129 } } } } },
+		{ false, { 1, { { 1, 16, false, false, 24, { 192, 0, 2 } } } } },
+		{ false, { 2, { { 1, 4, false, false, 24, { 192, 0, 2, 7 } }, { 2, 4, true, false, 24, { 192, 0, 2, 8 } } } } },
+		{ true, { 1, { { 1, 16, false, false, 64, { 0x20, 1, 0xd, 0xb8 } } } } },
+		{ false, { 2, { { 1, 16, false, false, 64, { 0x20, 1, 0xd, 0xb8 } },
+			{ 2, 4, true, false, 24, { 192, 0, 2, 8 } } } } },
 		{ true, { 1, { { .carrier = false } } } },
 		{ false, { 2, { { .carrier = false }, { .carrier = true } } } },
 	};

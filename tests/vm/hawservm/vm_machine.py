@@ -34,12 +34,13 @@ class Machine:
     """A light machine; its overlay, and with it all that tests have changed, ends with it.
 
     NUMBER is its last byte in the network 10.78.0.0/24 (eth0). DISKS are raw files (/dev/vda, ...), which several
-    machines may share. LOAD: modules. SHARE: folders of the host that the guest may write to.
+    machines may share. LOAD: modules. SHARE: folders of the host that the guest may write to. DEVICES: of QEMU.
     """
     kernel_arguments = "apparmor=0 cgroup_disable=memory"
 
     def __init__(self, network: Network, number: int = 1, *, folder: str, memory: int = 384, disks: Sequence[str] = (),
-                 load: Sequence[str] = (), share: Sequence[str] = (), cards: int = 1, cpus: int = 1) -> None:
+                 load: Sequence[str] = (), share: Sequence[str] = (), cards: int = 1, cpus: int = 1,
+                 devices: Sequence[str] = ()) -> None:
         self.name = "n%d" % number
         self.number = number
         self.network = network
@@ -51,6 +52,7 @@ class Machine:
         self.share = list(share)
         self.cards = cards
         self.cpus = cpus
+        self.devices = list(devices)
         self.process: subprocess.Popen[bytes] | None = None
         self._asked = 0
 
@@ -74,6 +76,8 @@ class Machine:
             argv += ["-blockdev", "driver=%s,node-name=disk%d,discard=unmap,file.driver=file,file.filename=%s" %
                      (kind, k, path), "-device", "virtio-blk-pci,drive=disk%d,share-rw=%s" %
                      (k, "on" if kind == "raw" else "off")]
+        for device in self.devices:
+            argv += ["-device", device]
         for k in range(self.cards):
             argv += self.network.card(k, self.number)
         with open(self.folder + "/qemu.log", "wb") as log:

@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Evidence that a silent node is dead ends corosync's wait. Without evidence every node keeps its time."""
+import contextlib
+import os
+import random
+import subprocess
+import time
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_qnetd, lab_witness, wait_for
+from hawserlab.lab_history import first, notes_of
+
+pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
+LONG = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="release tier: HAWSER_VM_ROUNDS=1")
+W = "service:w"
+RM = lab_conf.script_service("w", "/etc/cluster/witness-w")
+PAIR = '<cman two_node="1" expected_votes="1"/>'
+RECORD = "/var/lib/hawser/fenced.announce"
+ANNOUNCE = lab_cluster.STAGE + "/libexec/hawser/fenced_announce"
+FOR_EVER = 600000  # as the consensus time: only an early ring ends the wait within a test
+
+
+@contextlib.contextmanager
+def running(count, consensus=3600, daemon="", rm=RM, **conf):
+    text = lab_conf.cluster_conf(count, token=3000, post_join_delay=60, rm=rm, **conf)
+    assert 'consensus="3600"' in text
+    text = text.replace('consensus="3600"', 'consensus="%d"' % consensus)
+    text = text.replace("<fence_daemon", "<fence_daemon " + daemon)
+    cluster = lab_cluster.make(count, text, scripts=["w"], boot_delay=1, clients=1)
+    with cluster.lab as lab:
+        cluster.start()
+        cluster.wait_service(W)
+        wait_for(lambda: all(n.read("/var/lib/hawser/fenced.devices").count(" on") == count and n.read(RECORD)
+                             for n in lab.nodes), "the proof of each BMC", timeout=90)
+        yield cluster
+        lab_witness.check_never_twice(lab, "w")
+
+
+def consensus_of(node):
+    return int(node.run("corosync-cmapctl", "-g", "runtime.config.totem.consensus", check=True).out.split()[-1])
+
+
+def wait_fenced(survivor, victim, since):
+    return wait_for(lambda: first(notes_of([survivor], "fenced"), since, ev="fdom.fenced", obj=victim.name),
+                    lambda: "the fencing of %s:\n%s" % (victim.name, survivor.log("fenced.log")[-3000:]), timeout=60)
+
+
+def assert_early(cluster, victim, since, cause):
+    for node in cluster.lab.nodes:
+        if node is not victim:
+            wait_fenced(node, victim, since)
+            assert cause in cluster.said(node, "fence_tool", "history", victim.name)
+            assert not first(notes_of([node], "fenced"), since, ev="fdom.pair")
+
+
+def test_a_power_off_ends_the_wait():
+    with running(3, FOR_EVER) as cluster:
+        n1, n2, n3 = cluster.lab.nodes
+        since = time.time()
+        n2.power_off()
+        assert_early(cluster, n2, since, "its fence device reports it as off, so n3 has ended")
+        wait_for(lambda: consensus_of(n1) == consensus_of(n3) == FOR_EVER, "the configured consensus time")
+
+
+@pytest.mark.parametrize("cman", [PAIR, pytest.param(lab_qnetd.QDEVICE, marks=LONG)], ids=["pair", "qnetd"])
+def test_a_killed_corosync_ends_the_wait(cman):
+    with running(2, FOR_EVER, cman=cman) as cluster:
+        if cman != PAIR:
+            lab_qnetd.start_qnetd(cluster.lab)
+            wait_for(lambda: all("), voting" in cluster.said(n, "cman_tool", "status") for n in cluster.lab.nodes),
+                     "the vote", timeout=60)
+        standby, since = cluster.lab.node(3 - cluster.owner(W).number), time.time()
+        standby.kill("corosync")
+        assert_early(cluster, standby, since, "its corosync died")
+
+
+@LONG
+def test_an_announcement_needs_the_key_and_the_boot():
+    with running(3, FOR_EVER) as cluster:
+        n1, _, n3 = cluster.lab.nodes
+        record = n1.read(RECORD)
+        incarnation, _, key = record.split()[4:7]
+        n3.write("/run/other.key", 256 * "x")
+        since = n1.crash()
+        for wrong in (record.replace(key, "/run/other.key"), record.replace(incarnation, "1")):
+            n3.write(RECORD, wrong)
+            n3.run(ANNOUNCE, check=True)
+        wait_for(lambda: first(notes_of(cluster.lab.nodes, "fenced"), since, ev="fdom.prepare"), "the silence")
+        time.sleep(3)
+        assert not first(notes_of([n3], "fenced"), since, ev="fdom.victim")
+        n3.write(RECORD, record)
+        n3.run(ANNOUNCE, check=True)
+        assert_early(cluster, n1, since, "a new boot")
+
+
+@LONG
+def test_the_setting_turns_it_off():
+    with running(2, cman=PAIR, daemon='early_ring="0"') as cluster:
+        n1, n2 = cluster.lab.nodes
+        since = time.time()
+        n1.power_off()
+        wait_fenced(n2, n1, since)
+        assert "fdom.early" not in n2.log("fenced.log")
+
+
+def stall(node, seconds):
+    end = time.monotonic() + seconds
+    node.pause()
+    time.sleep(max(0, end - time.monotonic()))
+    node.resume()
+
+
+def stall_during_early_ring(cluster, dice):
+    """n1 prepares the fencing when it hears the proposal. Without the longer consensus time, 3.6 s would be fatal."""
+    n1, n2, n3 = cluster.lab.nodes
+    since, known = time.time(), n1.log("fenced.log").count("new=prepared")
+    n2.kill("corosync")
+    wait_for(lambda: n1.log("fenced.log").count("new=prepared") > known, "the proposal", every=0.002)
+    time.sleep(dice.uniform(0, 0.15))
+    stall(dice.choice([n1, n3]), dice.uniform(4, 5))
+    wait_fenced(n1, n2, since)
+    cluster.recover(timeout=90)
+
+
+@LONG
+def test_a_hundred_stalls_under_load_fence_nobody():
+    dice = random.Random(os.environ.get("HAWSER_SEED", "1"))
+    with running(3) as cluster, subprocess.Popen(["sh", "-c", "while :; do :; done"]) as load:
+        try:
+            for number in range(100):
+                since, kills = time.time(), number % 10 == 0
+                if kills:
+                    stall_during_early_ring(cluster, dice)
+                else:
+                    stall(dice.choice(cluster.lab.nodes), dice.uniform(0.2, 5))
+                time.sleep(1)
+                cluster.wait_members()
+                assert [n.name for n in cluster.lab.nodes if n.bmc.offs(since)] == kills * ["n2"], "stall %d" % number
+        finally:
+            load.kill()

@@ -207,5 +207,6 @@ json_t *status_disks(const json_t *members, const char *self)
 	clashes = json_array();
 	clu_export_clashes(clu_conf_root(conf), add_clash, clashes);
 	clu_conf_unref(conf);
-	return json_pack("{s:o, s:o, s:o}", "exports", exports, "servers", ask_servers(exports, members, self), "clashes", clashes);
+	return json_pack("{s:o, s:o, s:o}", "exports", exports, "servers", ask_servers(exports, members, self),
+		"clashes", clashes);
 }

@@ -232,7 +232,8 @@ const char *problems_lose_disks(const struct problems *p, const char *node, json
 			unknown = text_of(disk, "name");
 		EACH(service, p->services)
 			if (text_is(service, "state_name", "started") && uses(service, disk))
-				stays_down(fates, service, json_sprintf("it needs the disk %s of %s", text_of(disk, "name"), node));
+				stays_down(fates, service,
+					json_sprintf("it needs the disk %s of %s", text_of(disk, "name"), node));
 	}
 	return unknown;
 }

@@ -230,6 +230,7 @@ static json_t *survival_of(struct problems *p, const json_t *member)
 	enum answer quorum = quorum_without(p, member), fenced = can_be_fenced(p, name, outlook), all = YES;
 	struct clu_buf summary = CLU_BUF_INIT;
 	unsigned moves = 0, down = 0, lost = 0;
+	const char *disk;
 
 	if (quorum == NO) {
 		result = problem_add(p, PROBLEM_WARNING, "quorum-at-risk", NULL, "Quorum would not survive the loss of a node");
@@ -237,11 +238,13 @@ static json_t *survival_of(struct problems *p, const json_t *member)
 		problem_remedy(result, "bring the missing votes back; a cluster of two needs two_node or a quorum device");
 		return without_quorum(name, fenced, "the others lose quorum, and every service stops");
 	}
+	/* A member without rgmanager runs no service, but may serve disks. */
+	fates = p->outlook && !outlook ? json_array() : json_deep_copy(fates);
+	disk = problems_lose_disks(p, name, fates);
 	count_fates(p, name, fates, &moves, &down, &lost);
 	clu_buf_printf(&summary, "%s; %s; ", quorum == YES ? "quorum holds" : "whether quorum holds is not known here",
 		fencing[fenced]);
-	/* A member without rgmanager runs no service that could move. */
-	if (!fates && (outlook || !p->outlook)) {
+	if (!fates) {
 		clu_buf_str(&summary, "where its services go is not known at present");
 		all = UNKNOWN;
 	} else if (!moves) {
@@ -255,13 +258,18 @@ static json_t *survival_of(struct problems *p, const json_t *member)
 		clu_buf_str(&summary, "; a node has not made its preflight check");
 		all = UNKNOWN;
 	}
+	if (disk) {
+		clu_buf_printf(&summary, "; whatever uses its disk %s waits", disk);
+		all = UNKNOWN;
+	}
 	if (lost || fenced == NO)
 		all = NO;
 	else if (quorum == UNKNOWN || fenced == UNKNOWN)
 		all = UNKNOWN;
 	result = json_pack("{s:s, s:s, s:s, s:s, s:O?, s:s}", "node", name, "survives", words[all], "quorum", words[quorum],
 		"fencing",
-		words[fenced], "services", fates, "summary", clu_buf_text(&summary));
+		words[fenced], "services", outlook || down ? fates : NULL, "summary", clu_buf_text(&summary));
+	json_decref(fates);
 	clu_buf_free(&summary);
 	return result;
 }

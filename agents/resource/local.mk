@@ -101,4 +101,5 @@ tests_unit_agents_test_ip_params_LDADD = libhwip.la $(CMOCKA_LIBS)
 dist_man_MANS += man/hawser-resource-agents.7 man/hawser-postgres.8
 typesamplesdir = $(samplesdir)/types
 dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf \
-	conf/samples/types/replicated-postgresql.conf conf/samples/types/replicated-drbd.conf
+	conf/samples/types/replicated-postgresql.conf conf/samples/types/replicated-drbd.conf \
+	conf/samples/types/replicated-gnbd.conf conf/samples/types/replicated-iscsi.conf

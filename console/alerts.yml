@@ -39,6 +39,12 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} is not a member of the cluster."
+      - alert: HawserServiceChangedByHand
+        expr: max by (job, service, node) (hawser_problem{kind="changed-by-hand"})
+        labels:
+          severity: info
+        annotations:
+          summary: "{{ $labels.service }} was started or stopped by hand on {{ $labels.node }}, in maintenance mode."
       - alert: HawserNodeWasFenced
         expr: max by (job, node) (hawser_problem{kind="node-returned"})
         labels:

@@ -2,7 +2,8 @@
 # Only this layer and the console see these headers.
 ADMIN_ROOMS = collect problems check report review alerts units tools ccs_tool
 ADMIN_CPPFLAGS = $(AM_CPPFLAGS) $(ADMIN_ROOMS:%=-I$(srcdir)/admin/%)
-ADMIN_LIBS = libadmin.la libclustat.la libcmanverbs.la libccsdvalidate.la libccsdcore.la libcmantake.la libcmand.la \
+ADMIN_LIBS = libadmin.la libccsmodel.la libccstext.la \
+	libclustat.la libcmanverbs.la libccsdvalidate.la libccsdcore.la libcmantake.la libcmand.la \
 	libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 
 noinst_LTLIBRARIES += libadmin.la
@@ -28,6 +29,7 @@ libadmin_la_SOURCES += \
 	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \
 	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
 libadmin_la_SOURCES += \
+	admin/review/review_agents.h admin/review/review_agents.c \
 	admin/review/ccs_confirm.h admin/review/ccs_confirm.c admin/review/ccs_veto.h admin/review/ccs_veto.c
 
 sbin_PROGRAMS += clustat clusvcadm cman_tool ccs_tool
@@ -79,7 +81,7 @@ hawser_rehearse_SOURCES = \
 	admin/review/rehearse.h admin/review/rehearse_corosync.c admin/review/rehearse_main.c admin/review/rehearse_services.c \
 	admin/review/rehearse_state.c
 hawser_rehearse_CPPFLAGS = $(ADMIN_CPPFLAGS)
-hawser_rehearse_LDADD = libccsmodel.la libccstext.la librgagents.la $(ADMIN_LIBS)
+hawser_rehearse_LDADD = librgagents.la $(ADMIN_LIBS)
 
 TESTS += tests/cli/test_rehearsal.sh tests/cli/test_cman_tool_report.sh
 EXTRA_DIST += tests/cli/test_rehearsal.sh tests/cli/test_cman_tool_report.sh

@@ -67,7 +67,8 @@ def test_an_upgrade_stops_no_service(host):
     host.sh("mkdir -p /run/systemd/system; printf '#!/bin/sh\\necho \"$*\" >>/root/calls\\n' >/bin/systemctl")
     host.sh("rpm --reinstall --nodeps /rpms/*/hawser-[0-9c]*.rpm")
     assert set(host.sh("cat /root/calls").out.splitlines()) == {
-        "daemon-reload", "try-restart ccsd.service cmannotifyd.service", "try-restart hawser-console.service"}
+        "daemon-reload", "try-restart ccsd.service cmannotifyd.service hawser-alertd.service",
+        "try-restart hawser-console.service"}
 
 
 def test_dlm_tool_of_another_package_steps_aside(host):

@@ -24,6 +24,7 @@ libadmin_la_SOURCES += \
 	admin/check/cman_check_conf.c admin/check/cman_check_fence.c admin/check/cman_check_firewall.c \
 	admin/check/cman_check_install.h admin/check/cman_check_install.c admin/check/cman_check_names.c \
 	admin/check/cman_check_peers.c admin/check/cman_check_ports.c admin/check/cman_check_setup.c \
+	admin/check/cman_check_selinux.h admin/check/cman_check_selinux.c \
 	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c
 libadmin_la_SOURCES += \
 	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \

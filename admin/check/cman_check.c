@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "clu_path.h"
+#include "cman_check_selinux.h"
 #include "clu_running.h"
 #include "clu_table.h"
 #include "cman_call.h"
@@ -225,6 +226,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 	running = check_running(&found);
 	cman_check_clock(clu_path(CLU_PATH_CONF), &found);
 	cman_check_setup(&found);
+	cman_check_selinux(&found);
 	if (!cman_check_document(name, over, &conf, &plan, &found)) {
 		/* A reader gets the version in force without its passwords. */
 		if (running && !geteuid())

@@ -34,6 +34,7 @@
 #define ARGV(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 #define PGA_LONG_S (7 * 86400) /* for work that grows with the database */
+#define PGA_WAL_IS_GONE "neither the primary nor the archive has the WAL that this copy needs"
 #define PGA_OUR_SLOTS "pg_replication_slots WHERE starts_with(slot_name, 'hawser_') AND slot_type = 'physical' AND NOT temporary"
 /* The startup process waits there only after it has found no further record in pg_wal. */
 #define PGA_REPLAYED "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream'))"
@@ -62,6 +63,7 @@ struct pga {
 	bool names_are_valid, as_primary;
 	uint64_t required; /* the offset that a promotion needs */
 	unsigned timeout_s, shutdown_s;
+	struct pga_replay replay;
 	char why[1024];
 	enum pga_exit code;
 };
@@ -168,20 +170,24 @@ const char *pga_slot_name(const char *node, char ret[PGA_NAME_MAX]);
 
 /* ---- pga_conf.c ---- */
 
-enum pga_restore {
-	PGA_RESTORE_NOTHING,
-	PGA_RESTORE_HISTORY,
-	PGA_RESTORE_ALL,
-};
-
 bool pga_conf_prepare(struct pga *a, const char *conninfo); /* for a start as a standby */
 /* Changes the running server, and reads each value back. awaited: synchronous_standby_names. Each may be NULL. */
 bool pga_conf_apply(struct pga_session *s, const char *awaited, const struct pga_setting *role);
 void pga_conf_review(struct pga_session *s); /* warns of errors in the site's files */
-bool pga_conf_restore(struct pga *a, enum pga_restore what, const char *command);
+bool pga_conf_signal(struct pga *a, const char *awaited); /* without a session, and so without a proof */
 bool pga_syncs_slots(struct pga_session *s); /* the server can keep logical slots on a standby */
 
+/* ---- pga_restore.c ---- */
+
+bool pga_restore_nothing(struct pga *a);
+bool pga_restore_up_to(struct pga *a, uint32_t timeline); /* sets the flag "restoring" if the site has an archive */
+uint32_t pga_newest_timeline(const struct pga *a); /* by the files in pg_wal */
+bool pga_find_taken_timelines(struct pga_session *s); /* before a promotion */
+bool pga_keep_taken_timelines(struct pga *a); /* after it */
+
 /* ---- pga_server.c ---- */
+
+struct pga_source;
 
 bool pga_script(struct pga *a, const char *verb);
 bool pga_site_setting(struct pga *a, const char *name, struct clu_buf *ret); /* by the files; needs no server */
@@ -189,8 +195,9 @@ bool pga_control_data(struct pga *a, struct clu_buf *ret);
 bool pga_postmaster(const struct pga *a, struct pga_process *ret);
 bool pga_is_standby(const struct pga *a);
 bool pga_check_setup(struct pga *a);
-bool pga_launch(struct pga *a, const char *limits);
-bool pga_start_standby(struct pga *a, const char *conninfo); /* the server must be stopped */
+bool pga_launch(struct pga *a, const char *limits, bool may_lack_wal);
+/* The server must be stopped. from: the primary of a copy that was just rewound or made, else NULL. */
+bool pga_start_standby(struct pga *a, const struct pga_source *from);
 bool pga_await_restart(struct pga *a, unsigned seconds);
 bool pga_check_limits(struct pga *a);
 bool pga_watch(const struct pga *a); /* asks rgmanager to watch the server; returns true */
@@ -226,6 +233,7 @@ void pga_archive_review(struct pga_session *s);
 
 bool pga_observe_primary(struct pga_session *s, struct pga_primary *ret);
 bool pga_observe_standby(struct pga_session *s, uint64_t *ret_offset);
+bool pga_replay_goes_on(struct pga *a, const void *unused); /* a pga_command.may_go_on for a start */
 bool pga_prove_commit(struct pga_session *s);
 bool pga_check_alive(struct pga *a, unsigned seconds); /* sets the flag "hung" if it fails */
 
@@ -236,6 +244,8 @@ struct pga_source {
 	char slot[PGA_NAME_MAX];
 	bool follows; /* the copy needs no help; the rest is not set then */
 	enum pga_verdict verdict;
+	uint32_t timeline; /* the primary's */
+	bool sent_all_wal; /* a new copy has all WAL that its start needs */
 	char last_segment[25]; /* where the record after the copy's last one begins */
 	off_t last_offset;
 };
@@ -247,7 +257,7 @@ bool pga_attach(struct pga *a, const struct pga_source *from);
 
 /* ---- pga_clone.c, pga_review.c, pga_lag.c ---- */
 
-bool pga_clone(struct pga *a, const struct pga_source *from); /* leaves the server stopped */
+bool pga_clone(struct pga *a, struct pga_source *from); /* leaves the server stopped */
 void pga_clone_progress(struct pga *a);
 void pga_review(struct pga_session *s);
 bool pga_allow_lag(struct pga_session *s);

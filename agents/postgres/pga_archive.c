@@ -4,17 +4,24 @@
  * while it is one. So the rest goes into the spool DATA.unarchived, and the job "archive" passes it to archive_command:
  *
  * - A former primary spools its own backlog, as hard links. spool.conf keeps the server from recycling those files.
- * - A standby notes where the primary's backlog begins. If it replaces a lost primary, it spools its copies from there on.
+ * - A standby notes where the primary's backlog begins. At its promotion it spools its copies from there on,
+ *   since the old primary may never return.
  */
 #include "config.h"
 
 #include "pga.h"
 
 #include <poll.h>
+#include <time.h>
 
 #define SPOOL "%s.unarchived"
+#define FETCHED SPOOL "/fetched"
+#define BACKLOG "%s.backlog" /* has "FILE PRIMARY": the first WAL file that this primary may not have archived */
+#define INHERITED "%s.inherited" /* the same after a promotion, until those files are spooled */
 #define READY ".ready"
 #define COMMAND_S 600
+#define PATIENCE_S 30 /* a spool that changes is no problem */
+#define HEAD_START_MS 1000 /* of the old primary's archiver */
 #define RETRY_MS 3000
 #define SPARE_BYTES (UINT64_C(64) << 20)
 
@@ -116,56 +123,71 @@ bool pga_forget_ready(struct pga *a)
 	return true;
 }
 
-/* The state file "backlog" has "SEGMENT PRIMARY": the first segment that may not be archived. */
+/* A recovery finds no later timeline behind a missing history file. Its name sorts before the segments of its timeline. */
 bool pga_note_backlog(struct pga_session *primary)
 {
 	struct pga *a = primary->agent;
-
-	return pga_ask(primary, "SELECT least(pg_walfile_name(pg_current_wal_flush_lsn() + 1), (SELECT min(left(file, 24) COLLATE \"C\") "
-				"FROM pg_ls_dir('pg_wal/archive_status', true, false) file WHERE file ~ '^[0-9A-F]{24}[.]ready$')) "
-				"WHERE current_setting('archive_mode') = 'on'") &&
-	       pga_set_flag(a, "backlog", pga_rows(primary) ? TEXT("%s %s", pga_value(primary, 0, 0), a->primary) : NULL);
-}
-
-/* An old primary that is a standby now knows its backlog exactly, and archives that itself. */
-bool pga_inherit_backlog(struct pga *a)
-{
-	char first[25], node[PGA_NAME_MAX];
+	const char *path = TEXT(BACKLOG, a->data), *note;
 	PGA_BUF(noted);
 
-	if (sscanf(pga_read(TEXT("%s/backlog", a->state), &noted), "%24s %63s", first, node) != 2)
-		return true;
-	return (pga_names_have(&a->policy.standbys, node) || pga_set_flag(a, "inherited", first)) &&
-	       pga_set_flag(a, "backlog", NULL) && pga_archive_resume(a);
+	if (!pga_ask(primary, "SELECT least(pg_walfile_name(pg_current_wal_flush_lsn() + 1), min(left(file, -6) COLLATE \"C\")) "
+			      "FROM pg_ls_dir('pg_wal/archive_status', true, false) file "
+			      "WHERE file ~ '^[0-9A-F]+([.]history)?[.]ready$' HAVING current_setting('archive_mode') = 'on'"))
+		return false;
+	if (!pga_rows(primary))
+		return pga_unlink(a, path);
+	note = TEXT("%s %s", pga_value(primary, 0, 0), a->primary);
+	return !strcmp(pga_read(path, &noted), note) || pga_write(a, path, note);
 }
 
-/* The WAL receiver has marked each whole segment as done. */
-static bool spool_inherited(struct pga *a)
+/* An earlier inheritance includes this one. */
+bool pga_inherit_backlog(struct pga *a)
+{
+	const char *noted = TEXT(BACKLOG, a->data), *inherited = TEXT(INHERITED, a->data);
+
+	return (pga_exists(noted) && !pga_exists(inherited) ? pga_rename(a, noted, inherited) : pga_unlink(a, noted)) &&
+	       pga_archive_resume(a);
+}
+
+/* The WAL receiver has marked each whole file as done. */
+static bool spool_received(struct pga *a, const char *first)
 {
 	PGA_LISTING(wal, TEXT("%s/pg_wal", a->data));
-	const char *timeline = "";
-	PGA_BUF(first);
+	const char *own = TEXT("%08X", pga_newest_timeline(a));
 
-	if (!*pga_read(TEXT("%s/inherited", a->state), &first) || !uses_command(a))
-		return pga_set_flag(a, "inherited", NULL);
-	if (wal.n && strncmp(wal.entry[0]->d_name, first.data, 24) > 0)
-		pga_log(a, TEXT("only the old primary can archive %s: take a new base backup if it does not return", first.data));
-	for (int i = 0; i < wal.n; i++)
-		if (pga_ends_with(wal.entry[i]->d_name, ".history"))
-			timeline = wal.entry[i]->d_name;
+	if (!pga_in_data(a, TEXT("pg_wal/%s", first)) && !pga_in_data(a, TEXT("pg_wal/%s.partial", first)))
+		pga_log(a, TEXT("only the old primary can archive %s: take a new base backup if it does not return", first));
 	for (int i = 0; i < wal.n; i++) {
 		const char *name = wal.entry[i]->d_name;
 
-		if (pga_is_segment(name) && strcmp(name, first.data) >= 0 && strncmp(name, timeline, 8) < 0 &&
-			pga_in_data(a, TEXT("pg_wal/archive_status/%s.done", name)) && !spool(a, name, false))
+		if ((pga_is_segment(name) || pga_ends_with(name, ".history")) && strcmp(name, first) >= 0 &&
+			strcmp(name, own) < 0 && pga_in_data(a, TEXT("pg_wal/archive_status/%s.done", name)) &&
+			!spool(a, name, false))
 			return false;
 	}
-	return pga_set_flag(a, "inherited", NULL);
+	return true;
+}
+
+/* An old primary that is a standby now archives its backlog too. Only restore_command can tell which node was first. */
+static bool spool_inherited(struct pga *a)
+{
+	const char *path = TEXT(INHERITED, a->data);
+	char first[25], node[PGA_NAME_MAX];
+	PGA_BUF(noted);
+	PGA_BUF(restore);
+
+	if (sscanf(pga_read(path, &noted), "%24s %63s", first, node) != 2)
+		return pga_unlink(a, path);
+	(void)poll(NULL, 0, HEAD_START_MS);
+	if (!pga_site_setting(a, "restore_command", &restore))
+		return false;
+	return (!uses_command(a) || (!restore.len && pga_names_have(&a->policy.standbys, node)) || spool_received(a, first)) &&
+	       pga_unlink(a, path);
 }
 
 static bool has_work(const struct pga *a)
 {
-	return pga_has_flag(a, "inherited") || count_ready(TEXT(SPOOL, a->data));
+	return pga_exists(TEXT(INHERITED, a->data)) || count_ready(TEXT(SPOOL, a->data));
 }
 
 bool pga_archive_resume(struct pga *a)
@@ -173,17 +195,35 @@ bool pga_archive_resume(struct pga *a)
 	return !has_work(a) || pga_job_runs(a, PGA_ARCHIVE_LANE, NULL) || pga_job_begin(a, PGA_ARCHIVE_LANE, "archive");
 }
 
-/* Both nodes may hold the file, and many commands refuse one that the archive has. So the archive is asked first. */
+/*
+ * Both nodes may hold the file. Many commands refuse one that the archive has, and the others overwrite it. So the archive is
+ * asked first. It may have the file's beginning, from a command that was killed.
+ */
+static bool deliver(struct pga *a, const char *archive, const char *restore, const char *name)
+{
+	const char *path = TEXT(SPOOL "/%s", a->data, name), *fetched = TEXT(FETCHED, a->data);
+	const struct pga_command how = { .seconds = COMMAND_S, .folder = a->data };
+	struct stat own, theirs;
+
+	if (stat(path, &own) < 0)
+		return true;
+	if (!*restore)
+		return pga_run_hook(a, how, archive, name, path) || pga_fail(a, "restore_command would find those; %s", a->why);
+	if (pga_run_hook(a, how, restore, name, fetched) && stat(fetched, &theirs) == 0) {
+		if (!pga_run(a, COMMAND_S, ARGV("cmp", "-s", "-n", TEXT("%jd", (intmax_t)theirs.st_size), path, fetched), NULL))
+			return pga_fail(a, "it has another %s", name);
+		if (theirs.st_size == own.st_size)
+			return true;
+	}
+	return pga_run_hook(a, how, archive, name, path);
+}
+
 static bool archive_file(struct pga *a, const char *archive, const char *restore, const char *name)
 {
-	const char *path = TEXT(SPOOL "/%s", a->data, name), *fetched = TEXT(SPOOL "/fetched", a->data);
-	const struct pga_command how = { .seconds = COMMAND_S, .folder = a->data };
-	bool archived = !pga_exists(path) || (*restore && pga_run_hook(a, how, restore, name, fetched) &&
-						     pga_run(a, COMMAND_S, ARGV("cmp", "-s", path, fetched), NULL));
+	bool delivered = deliver(a, archive, restore, name);
 
-	if (!pga_unlink(a, fetched) || !(archived || pga_run_hook(a, how, archive, name, path)))
-		return false;
-	return pga_unlink(a, path) && pga_unlink(a, TEXT(SPOOL "/archive_status/%s" READY, a->data, name));
+	return pga_unlink(a, TEXT(FETCHED, a->data)) && delivered && pga_unlink(a, TEXT(SPOOL "/%s", a->data, name)) &&
+	       pga_unlink(a, TEXT(SPOOL "/archive_status/%s" READY, a->data, name));
 }
 
 static bool archive_spool(struct pga *a)
@@ -229,12 +269,13 @@ void pga_archive_review(struct pga_session *s)
 {
 	const struct pga *a = s->agent;
 	unsigned spooled = count_ready(TEXT(SPOOL, a->data));
+	struct stat st;
 	PGA_BUF(error);
 
 	if (spooled && *pga_read(TEXT("%s/archive-error", a->state), &error))
 		pga_warn("archive_command fails for %u WAL files in " SPOOL ": repair it, or remove those that the archive has (%s)",
 			spooled, a->data, error.data);
-	else if (spooled)
+	else if (spooled && stat(TEXT(SPOOL "/archive_status", a->data), &st) == 0 && time(NULL) > st.st_mtime + PATIENCE_S)
 		pga_warn("%u WAL files in " SPOOL " wait for archive_command", spooled, a->data);
 	if (!pga_ask(s, "SELECT pg_is_in_recovery() AND current_setting('archive_mode') = 'on', "
 			"last_failed_time > coalesce(last_archived_time, '-infinity') OR "

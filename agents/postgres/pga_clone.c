@@ -104,7 +104,7 @@ static bool clear_staging(struct pga *a, const struct layout *l)
 	return pga_remove_tree(a, TEXT("%s.new", a->data));
 }
 
-static bool copy_primary(struct pga *a, const struct pga_source *from, const struct layout *l)
+static bool copy_primary(struct pga *a, struct pga_source *from, const struct layout *l)
 {
 	const char *argv[MAX_PARTS + 16] = { TEXT("%s/pg_basebackup", a->bin), "-w", "-cfast", "--no-manifest", "-S", from->slot,
 		"-D", TEXT("%s.new", a->data), "-d", TEXT("%s application_name=%s", from->conninfo, from->slot) };
@@ -115,6 +115,7 @@ static bool copy_primary(struct pga *a, const struct pga_source *from, const str
 	for (unsigned i = 0; i < l->n; i++)
 		if (*l->part[i].link)
 			argv[n++] = l->part[i].option;
+	from->sent_all_wal = true;
 	pga_log(a, TEXT("the database is copied from %s", a->primary));
 	return pga_execute(a, &(struct pga_command){ argv, PGA_LONG_S, .may_go_on = has_reserve, .context = l }) == 0 ||
 	       pga_fail(a, "the primary cannot be copied: %s", a->why);
@@ -161,7 +162,7 @@ static bool install(struct pga *a, const struct layout *l)
 }
 
 /* The state file "cloning" has the size of the database. */
-static bool transfer(struct pga *a, const struct pga_source *from, const struct layout *l)
+static bool transfer(struct pga *a, struct pga_source *from, const struct layout *l)
 {
 	uint64_t total = 0;
 	bool ok;
@@ -173,7 +174,7 @@ static bool transfer(struct pga *a, const struct pga_source *from, const struct 
 	return pga_set_flag(a, "cloning", NULL) && ok;
 }
 
-bool pga_clone(struct pga *a, const struct pga_source *from)
+bool pga_clone(struct pga *a, struct pga_source *from)
 {
 	struct layout *l = calloc(1, sizeof(*l));
 	bool ok;

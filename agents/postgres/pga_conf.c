@@ -13,7 +13,6 @@
 #include "pga.h"
 
 #define AWAITED "synchronous_standby_names"
-#define HISTORY_S 3
 
 static const char top_file[] =
 	"# Written by Hawser. Edit the file that site.conf includes.\n"
@@ -149,27 +148,11 @@ void pga_conf_review(struct pga_session *s)
 		pga_warn("%s; the server would not start again: correct that line", error);
 }
 
-/*
- * The server's restore_command is this script, which runs the site's only where the archive is needed. So a slow archive delays
- * no election, and the timeline of a restore test leads no standby astray. A promotion asks which timelines are taken.
- */
-bool pga_conf_restore(struct pga *a, enum pga_restore what, const char *command)
+bool pga_conf_signal(struct pga *a, const char *awaited)
 {
-	PGA_BUF(script);
+	struct pga_process server;
 
-	if (what == PGA_RESTORE_NOTHING || !*command) {
-		what = PGA_RESTORE_NOTHING;
-		clu_buf_str(&script, "exit 1");
-	} else {
-		if (what == PGA_RESTORE_HISTORY)
-			clu_buf_printf(&script, "[ \"${1#*.}\" = history ] && timeout -k 1 %d ", HISTORY_S);
-		clu_buf_str(&script, "sh -c ");
-		pga_command_word(command, &script);
-		/* The server ends at an exit code above 125. */
-		clu_buf_str(&script, what == PGA_RESTORE_HISTORY ? " || exit 1" : "");
-	}
-	return !pga_exists(a->conf) || (pga_write_buf(a, TEXT("%s/restore", a->conf), &script) &&
-					       pga_set_flag(a, "restoring", what == PGA_RESTORE_ALL ? "" : NULL));
+	return pga_postmaster(a, &server) && write_awaited(a, awaited) && kill(server.pid, SIGHUP) == 0;
 }
 
 bool pga_syncs_slots(struct pga_session *s)

@@ -20,7 +20,7 @@ bool pga_start(struct pga *a)
 		return false;
 	if (!pga_has_database(a))
 		return true;
-	return pga_detect_restore(a) && pga_note_wal_link(a) && pga_start_standby(a, "") && pga_watch(a);
+	return pga_detect_restore(a) && pga_note_wal_link(a) && pga_start_standby(a, NULL) && pga_watch(a);
 }
 
 bool pga_stop(struct pga *a)
@@ -34,10 +34,20 @@ bool pga_stop(struct pga *a)
 	       pga_execute(a, &forget) == 0;
 }
 
+/* A shutdown by hand refuses new clients at once, and may wait for a session or the archiver for ever. */
+static bool is_shutting_down(const struct pga *a)
+{
+	PGA_BUF(lock);
+
+	return strstr(pga_read(TEXT("%s/postmaster.pid", a->data), &lock), "\nstopping") != NULL;
+}
+
 static bool primary_status(struct pga *a)
 {
 	if (!pga_has_database(a) || pga_in_data(a, "standby.signal") || pga_job_runs(a, PGA_SERVER_LANE, NULL))
 		return pga_fail_as(a, PGA_NOT_RUNNING, "the server is no primary");
+	if (is_shutting_down(a))
+		return pga_fail(a, "the server is shutting down, and takes no clients: stop it only with clusvcadm");
 	return pga_check_alive(a, (a->timeout_s + 1) / 2) && pga_script(a, "server-status") && pga_watch(a);
 }
 

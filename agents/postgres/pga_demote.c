@@ -121,7 +121,9 @@ static bool end_writes(struct pga *a)
 	last = shut_down(a, &server, known ? &seen : NULL);
 	if (!last)
 		return pga_script(a, "server-stop");
-	printf("offset: %" PRIu64 "\n", last + 1);
+	printf("offset: %" PRIu64 "\nrestarts: yes\n", last + 1);
+	/* Nothing must start this folder as a primary again. On a full disk the restart reports the failure. */
+	(void)pga_write(a, TEXT("%s/standby.signal", a->data), "");
 	return pga_set_flag(a, "demoted", "");
 }
 
@@ -168,5 +170,5 @@ bool pga_finish_shutdown(struct pga *a)
 
 bool pga_restart(struct pga *a)
 {
-	return pga_finish_shutdown(a) && pga_start_standby(a, "");
+	return pga_finish_shutdown(a) && pga_start_standby(a, NULL);
 }

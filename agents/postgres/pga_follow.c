@@ -26,7 +26,19 @@ static bool trim(struct pga *a, const struct pga_source *from)
 	     pga_fail(a, "%s cannot be written: %s", path, strerror(errno));
 	if (fd >= 0)
 		close(fd);
-	return ok && pga_start_standby(a, "");
+	return ok && pga_start_standby(a, NULL);
+}
+
+/* A backup that is restored by hand learns of each timeline in the archive. */
+static bool retarget(struct pga *a, const struct pga_source *from)
+{
+	pga_log(a, "this copy waits for a timeline that the primary does not have, and is restarted without it");
+	if (!pga_script(a, "server-stop"))
+		return false;
+	for (uint32_t timeline = pga_newest_timeline(a); timeline > from->timeline; timeline--)
+		if (!pga_unlink(a, TEXT("%s/pg_wal/%08X.history", a->data, timeline)))
+			return false;
+	return pga_start_standby(a, NULL);
 }
 
 /* Succeeds when the standby streams. Fails when its replay stands still before that. */
@@ -42,7 +54,7 @@ static bool await_streaming(struct pga *a)
 			pga_allow(&s, FETCH_S);
 		replayed = pga_number(&s, 0, 1);
 		if (!pga_pause(&s))
-			return pga_fail(a, "neither the primary nor the archive has the WAL that this copy needs");
+			return pga_fail(a, PGA_WAL_IS_GONE);
 	}
 	return true;
 }
@@ -51,15 +63,12 @@ static bool catch_up(struct pga *a, const struct pga_source *from)
 {
 	bool ok = pga_attach(a, from) && (!pga_has_flag(a, "restoring") || await_streaming(a));
 
-	return pga_conf_restore(a, PGA_RESTORE_NOTHING, "") && ok;
+	return pga_restore_nothing(a) && ok;
 }
 
 static bool fetch(struct pga *a, const struct pga_source *from)
 {
-	PGA_BUF(command);
-
-	return pga_site_setting(a, "restore_command", &command) && command.len &&
-	       pga_conf_restore(a, PGA_RESTORE_ALL, command.data) && catch_up(a, from);
+	return pga_restore_up_to(a, from->timeline) && pga_has_flag(a, "restoring") && catch_up(a, from);
 }
 
 /* pg_rewind reads the primary's timeline from its last checkpoint. */
@@ -86,7 +95,10 @@ static bool run_rewind(struct pga *a, const struct pga_source *from)
 /* A rewound or new copy is consistent only when it has replayed the primary's WAL. */
 static bool start_repaired(struct pga *a, const struct pga_source *from)
 {
-	return pga_forget_ready(a) && pga_note_origin(a) && pga_start_standby(a, from->streaming) && pga_mark_complete(a, true);
+	if (pga_forget_ready(a) && pga_note_origin(a) && pga_start_standby(a, from))
+		return pga_mark_complete(a, true);
+	(void)pga_script(a, "server-stop"); /* it may hold the slot that a new copy needs */
+	return false;
 }
 
 static bool repair(struct pga *a)
@@ -99,6 +111,8 @@ static bool repair(struct pga *a)
 		return true;
 	if (from.verdict == PGA_TRIM)
 		return trim(a, &from);
+	if (from.verdict == PGA_RETARGET)
+		return retarget(a, &from);
 	if (from.verdict == PGA_REWIND) {
 		if (!prepare_rewind(a, &from))
 			return false;
@@ -119,14 +133,14 @@ bool pga_repair(struct pga *a)
 		return pga_set_flag(a, "retry", NULL) && pga_set_flag(a, "command-tried", NULL);
 	if (pga_set_flag(a, "retry", TEXT("%" PRIu64 " %s", pga_now() + RETRY_MS + (pga_now() - begun) / 4, a->why)) &&
 		pga_has_database(a) && !pga_postmaster(a, &server))
-		(void)pga_start_standby(a, ""); /* else the next status fails */
+		(void)pga_start_standby(a, NULL); /* else the next status fails */
 	return false;
 }
 
 static bool abandon_repair(struct pga *a)
 {
 	return pga_job_kill(a, PGA_SERVER_LANE) && pga_script(a, "server-stop") && pga_recover_node_files(a) &&
-	       (!pga_has_database(a) || pga_start_standby(a, ""));
+	       (!pga_has_database(a) || pga_start_standby(a, NULL));
 }
 
 bool pga_follow(struct pga *a)

@@ -69,6 +69,23 @@ bool pga_observe_standby(struct pga_session *s, uint64_t *ret_offset)
 	return true;
 }
 
+bool pga_replay_goes_on(struct pga *a, const void *unused)
+{
+	struct pga_process server, child;
+	PGA_BUF(title);
+
+	(void)unused;
+	if (pga_now() < a->replay.looked_ms + 1000 || !pga_postmaster(a, &server))
+		return true;
+	a->replay.looked_ms = pga_now();
+	PGA_LISTING(proc, "/proc");
+	for (int at = 0; pga_next_child(&proc, &at, server.pid, &child);)
+		if (strstr(pga_read(TEXT("/proc/%d/cmdline", child.pid), &title), ": startup") &&
+			pga_replay_stalls(&a->replay, title.data, child.state == 'S'))
+			return pga_fail(a, PGA_WAL_IS_GONE);
+	return true;
+}
+
 /* The agent commits only if WAL waits for the disk and nobody else flushes any. So an idle database stays idle. */
 bool pga_prove_commit(struct pga_session *s)
 {

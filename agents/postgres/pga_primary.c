@@ -92,13 +92,26 @@ static bool await_release(struct pga_session *s)
 	       pga_fail(s->agent, "commits still wait, since the checkpointer has not read the new setting: check the disk's load");
 }
 
+/* A rule in pg_hba.conf may lock the agent out. Commits must not wait for a lost standby because of that. */
+static bool connect_or_signal(struct pga *a, struct pga_session *s)
+{
+	PGA_BUF(awaited);
+
+	if (pga_connect(a, s, SYNC_S))
+		return true;
+	pga_awaited_names(&a->policy, &awaited);
+	if (!awaited.error && a->names_are_valid)
+		(void)pga_conf_signal(a, clu_buf_text(&awaited)); /* the action fails either way, and is repeated */
+	return false;
+}
+
 bool pga_sync(struct pga *a)
 {
 	PGA_SESSION(s);
 
 	if (pga_in_data(a, "standby.signal"))
 		return pga_fail(a, "the server is no primary");
-	if (!pga_connect(a, &s, SYNC_S) || !set_standbys(&s))
+	if (!connect_or_signal(a, &s) || !set_standbys(&s))
 		return pga_fail(a, "the synchronous standbys cannot be set: %s", a->why);
 	if (!a->policy.standbys.n)
 		return a->policy.mode == PGA_STRICT || await_release(&s);
@@ -120,17 +133,10 @@ static bool has_last_record(struct pga *a, struct pga_session *s)
 		       a->required - offset);
 }
 
-static bool allow_history_files(struct pga_session *s)
-{
-	return pga_has_flag(s->agent, "restoring") ||
-	       (pga_ask(s, "SELECT setting FROM pg_file_settings WHERE lower(name) = 'restore_command' ORDER BY seqno DESC") &&
-		       pga_conf_restore(s->agent, PGA_RESTORE_HISTORY, pga_value(s, 0, 0)));
-}
-
 /* A query that holds up the replay is ended. The reload wakes a startup process that has just begun to sleep. */
 static bool end_recovery(struct pga_session *s)
 {
-	if (!pga_set_flag(s->agent, "promoted", "") || !set_standbys(s) || !allow_history_files(s) ||
+	if (!pga_set_flag(s->agent, "promoted", "") || !set_standbys(s) || !pga_find_taken_timelines(s) ||
 		!pga_ask(s, "SELECT pg_promote(false) WHERE pg_is_in_recovery()"))
 		return false;
 	s->pauses = 0;
@@ -147,7 +153,7 @@ static bool end_recovery(struct pga_session *s)
 static bool connect_anew(struct pga *a, struct pga_session *s)
 {
 	pga_disconnect(s);
-	return pga_script(a, "server-stop") && pga_start_standby(a, "") && pga_connect(a, s, PROMOTE_S);
+	return pga_script(a, "server-stop") && pga_start_standby(a, NULL) && pga_connect(a, s, PROMOTE_S);
 }
 
 static bool promote_server(struct pga *a, struct pga_session *s)
@@ -164,7 +170,7 @@ static bool promote_server(struct pga *a, struct pga_session *s)
 	if (!pga_has_flag(a, "raised"))
 		return true;
 	pga_disconnect(s);
-	return pga_script(a, "server-stop") && pga_launch(a, "") && pga_connect(a, s, PROMOTE_S);
+	return pga_script(a, "server-stop") && pga_launch(a, "", false) && pga_connect(a, s, PROMOTE_S);
 }
 
 bool pga_promote(struct pga *a)
@@ -179,7 +185,9 @@ bool pga_promote(struct pga *a)
 		return false;
 	if (!pga_has_database(a))
 		return pga_fail(a, "%s holds no complete database: choose another node as the primary", a->data);
-	if ((pga_is_restored(a) && !pga_note_origin(a)) || !promote_server(a, &s) || !pga_allow_lag(&s))
+	/* Only a copy that an operator has restored replays the archive to its end. */
+	if (!(pga_is_restored(a) ? pga_note_origin(a) : pga_restore_nothing(a)) || !promote_server(a, &s) ||
+		!pga_keep_taken_timelines(a) || !pga_allow_lag(&s))
 		return false;
 	if (!pga_inherit_backlog(a))
 		pga_log(a, TEXT("the old primary's last WAL may be missing in the archive: %s", a->why));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The warnings of `position`. rgmanager shows the first one, so the gravest come first. */
+/* The warnings of `position`. rgmanager shows as many as fit into one line, so the gravest come first. */
 #include "config.h"
 
 #include "pga.h"
@@ -23,9 +23,13 @@ static const char *const dangers[] = {
 	"SELECT 'the replay of WAL is paused, so queries see old data, and a failover is slow: see the server''s log' "
 	"WHERE CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END",
 
-	"SELECT format('the unused slot %s keeps WAL on this standby: drop it', slot_name) FROM pg_replication_slots s "
-	"WHERE pg_is_in_recovery() AND NOT active AND restart_lsn IS NOT NULL AND NOT starts_with(slot_name, 'hawser_') "
-	"AND to_jsonb(s) ->> 'synced' IS DISTINCT FROM 'true'",
+	"SELECT format('%s of WAL wait for their replay, so a failover is slow: check the disk and long queries', pg_size_pretty(n)) "
+	"FROM pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) n WHERE pg_is_in_recovery() AND n > 2 ^ 30",
+
+	/* A former primary that follows nobody may be promoted again, and its slots with it. */
+	"SELECT format('the unused slot %s keeps WAL on this standby: run SELECT pg_drop_replication_slot(%1$L) here', slot_name) "
+	"FROM pg_replication_slots s WHERE " PGA_STREAMS " AND NOT active AND restart_lsn IS NOT NULL "
+	"AND NOT starts_with(slot_name, 'hawser_') AND to_jsonb(s) ->> 'synced' IS DISTINCT FROM 'true'",
 };
 
 static const char pending_restart[] =
@@ -107,7 +111,7 @@ static void compare_with_primary(struct pga_session *s)
 
 	if (pga_now() < strtoull(pga_read(TEXT("%s/compared", a->state), &last), &warnings, 10) + COMPARE_MS ||
 		!pga_source_locate(a, s, &source) || !pga_source_connect(a, &source, &primary, 2) ||
-		!pga_note_backlog(&primary) || !compare_settings(s, &primary, &found) || !compare_slots(s, &primary, &found)) {
+		!pga_note_backlog(&primary) || !compare_slots(s, &primary, &found) || !compare_settings(s, &primary, &found)) {
 		fputs(warnings, stdout);
 		return;
 	}

@@ -25,10 +25,14 @@ static const char fixed_options[] =
 	"-c recovery_min_apply_delay=0 -c recovery_target= -c recovery_target_time= -c recovery_target_lsn= "
 	"-c recovery_target_xid= -c recovery_target_name=";
 
-static bool call_script(struct pga *a, const char *verb, const char *argument, struct clu_buf *out)
+static bool call_script(struct pga *a, const char *verb, const char *argument, struct pga_command how)
 {
-	int code = pga_execute(a, &(struct pga_command){ ARGV(a->script, verb, argument), PGA_LONG_S, true, .out = out });
+	int code;
 
+	how.argv = ARGV(a->script, verb, argument);
+	how.seconds = PGA_LONG_S;
+	how.as_root = true;
+	code = pga_execute(a, &how);
 	if (code > 0 && code <= PGA_NOT_RUNNING)
 		a->code = (enum pga_exit)code;
 	return code == 0;
@@ -36,12 +40,12 @@ static bool call_script(struct pga *a, const char *verb, const char *argument, s
 
 bool pga_script(struct pga *a, const char *verb)
 {
-	return call_script(a, verb, NULL, NULL);
+	return call_script(a, verb, NULL, (struct pga_command){ 0 });
 }
 
 bool pga_site_setting(struct pga *a, const char *name, struct clu_buf *ret)
 {
-	return call_script(a, "server-setting", name, ret);
+	return call_script(a, "server-setting", name, (struct pga_command){ .out = ret });
 }
 
 bool pga_control_data(struct pga *a, struct clu_buf *ret)
@@ -106,12 +110,14 @@ bool pga_check_setup(struct pga *a)
 	return lack ? pga_fail_as(a, PGA_ERR_INSTALLED, lack) : make_folders(a);
 }
 
-bool pga_launch(struct pga *a, const char *raised)
+bool pga_launch(struct pga *a, const char *raised, bool may_lack_wal)
 {
+	const struct pga_command how = { .may_go_on = may_lack_wal ? pga_replay_goes_on : NULL };
 	const char *options = TEXT("%s%s -c 'config_file=%s/postgresql.conf' -c 'restore_command=exec sh %s/restore %%f %%p %%r'",
 		fixed_options, raised, a->conf, a->conf);
 
-	return pga_set_flag(a, "raised", *raised ? "" : NULL) && call_script(a, "server-start", options, NULL);
+	a->replay = (struct pga_replay){ 0 };
+	return pga_set_flag(a, "raised", *raised ? "" : NULL) && call_script(a, "server-start", options, how);
 }
 
 static long needed(const struct clu_buf *control, const struct limit *l)
@@ -139,17 +145,16 @@ static bool raise_limits(struct pga *a, long *values, struct clu_buf *options)
 	return options->len > before;
 }
 
-/* A backup may need the archive to become consistent. */
-static bool choose_restore(struct pga *a)
+/* A backup or a rewound copy may need the archive to become consistent. */
+static bool choose_restore(struct pga *a, const struct pga_source *from)
 {
-	PGA_BUF(command);
-
-	return (!pga_in_data(a, "backup_label") || pga_site_setting(a, "restore_command", &command)) &&
-	       pga_conf_restore(a, PGA_RESTORE_ALL, clu_buf_text(&command));
+	if (!pga_in_data(a, "backup_label") || (from && from->sent_all_wal))
+		return pga_restore_nothing(a);
+	return pga_restore_up_to(a, from ? from->timeline : UINT32_MAX);
 }
 
 /* Commits wait from the first moment, whoever promotes the server. */
-bool pga_start_standby(struct pga *a, const char *conninfo)
+bool pga_start_standby(struct pga *a, const struct pga_source *from)
 {
 	long values[PGA_COUNT(limits)] = { 0 };
 	PGA_BUF(raised);
@@ -157,10 +162,10 @@ bool pga_start_standby(struct pga *a, const char *conninfo)
 	if (pga_in_data(a, "recovery.signal"))
 		return pga_fail(a, "%s holds an unfinished restore (recovery.signal): finish it with pg_ctlcluster or pg_ctl first", a->data);
 	if (!make_folders(a) || !pga_spool_own(a) || !pga_write(a, TEXT("%s/standby.signal", a->data), "") ||
-		!pga_conf_prepare(a, conninfo) || !choose_restore(a) || !pga_set_flag(a, "promoted", NULL) ||
+		!pga_conf_prepare(a, from ? from->streaming : "") || !choose_restore(a, from) || !pga_set_flag(a, "promoted", NULL) ||
 		!pga_set_flag(a, "hung", NULL))
 		return false;
-	while (!pga_launch(a, clu_buf_text(&raised)))
+	while (!pga_launch(a, clu_buf_text(&raised), from && !from->sent_all_wal))
 		if (!raise_limits(a, values, &raised))
 			return false;
 	return pga_archive_resume(a);

@@ -8,7 +8,6 @@
 
 #define EXAMINE_S 20
 #define TAIL_BYTES 256
-#define TIMELINE_DIGITS 8
 
 bool pga_source_locate(struct pga *a, struct pga_session *local, struct pga_source *ret)
 {
@@ -64,7 +63,7 @@ static bool end_receiver(struct pga_session *s)
 /* Afterwards the standby's WAL ends where its replay has ended. */
 static bool detach(struct pga_session *s, const struct pga_source *from)
 {
-	if (!pga_conf_restore(s->agent, PGA_RESTORE_NOTHING, "") ||
+	if (!pga_restore_nothing(s->agent) ||
 		(!pga_holds(s, "current_setting('primary_conninfo') = ''") && !set_source(s, "", from->slot)))
 		return false;
 	while (!pga_holds(s, PGA_REPLAYED " AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)"))
@@ -91,7 +90,7 @@ static bool read_tails(struct pga_session *s, uint64_t lsn, uint64_t segment_siz
 	pga_segment_name(0, lsn, segment_size, segment);
 	return pga_ask(s, TEXT("SELECT encode(pg_read_binary_file('pg_wal/' || file, %" PRIu64 ", %" PRIu64 ", true), 'hex') "
 			       "FROM pg_ls_dir('pg_wal', true, false) file WHERE substr(file, 9) = '%s' ORDER BY file DESC",
-				  end - length, length, segment + TIMELINE_DIGITS));
+				  end - length, length, segment + PGA_TIMELINE_DIGITS));
 }
 
 static bool ends_torn(const struct pga *a, const struct pga_history *own, uint64_t page, uint64_t segment, struct pga_source *ret)
@@ -111,6 +110,19 @@ static bool ends_torn(const struct pga *a, const struct pga_history *own, uint64
 	return torn;
 }
 
+/* pg_rewind succeeds without that WAL, and leaves a copy that can never start. */
+static bool look_for_fork(struct pga_session *primary, uint64_t segment, struct pga_comparison *c)
+{
+	PGA_BUF(command);
+
+	if (!c->fork || c->own.lsn <= c->fork)
+		return true;
+	if (!read_tails(primary, c->fork, segment) || !pga_site_setting(primary->agent, "restore_command", &command))
+		return false;
+	c->fork_is_gone = !pga_rows(primary) && !command.len;
+	return true;
+}
+
 static bool compare(struct pga_session *own, struct pga_session *primary, struct pga_comparison *c, struct pga_source *ret)
 {
 	uint64_t segment;
@@ -118,6 +130,7 @@ static bool compare(struct pga_session *own, struct pga_session *primary, struct
 	if (!detach(own, ret) || !identify(own, &c->own) || !identify(primary, &c->primary) ||
 		!pga_ask(own, "SELECT pg_last_wal_replay_lsn(), wal_block_size, bytes_per_wal_segment FROM pg_control_init()"))
 		return false;
+	c->target = pga_newest_timeline(own->agent);
 	c->own.lsn = pga_number(own, 0, 0);
 	segment = pga_number(own, 0, 2);
 	c->torn = ends_torn(own->agent, &c->own, pga_number(own, 0, 1), segment, ret);
@@ -129,7 +142,7 @@ static bool compare(struct pga_session *own, struct pga_session *primary, struct
 	if (!pga_ask(primary, TEXT("SELECT encode(pg_read_binary_file('pg_wal/%08X.history', 0, 10000000, true), 'escape')", c->primary.timeline)))
 		return false;
 	c->fork = pga_fork_point(pga_value(primary, 0, 0), c->own.timeline);
-	return true;
+	return look_for_fork(primary, segment, c);
 }
 
 /* A slot that has lost its WAL, or has never reserved any, is made anew. */
@@ -183,6 +196,9 @@ bool pga_examine(struct pga *a, struct pga_source *ret)
 		return pga_fail(a, "%s is not promoted yet", a->primary);
 	if (!reserve_slot(&primary, ret->slot) || (has_database && !compare(&own, &primary, &c, ret)))
 		return false;
+	if (!has_database && !identify(&primary, &c.primary))
+		return false;
+	ret->timeline = c.primary.timeline;
 	ret->verdict = pga_judge(&c);
 	if (ret->verdict == PGA_FOREIGN)
 		return pga_fail(a, "%s holds another database than %s: stop this copy, and run hawser-postgres standby", a->data, a->primary);

@@ -88,7 +88,13 @@ bool pga_connect(struct pga *a, struct pga_session *s, unsigned seconds)
 {
 	char conninfo[PATH_MAX];
 
-	return pga_local_conninfo(a, conninfo) && pga_connect_to(a, s, conninfo, "hawser", seconds);
+	if (!pga_local_conninfo(a, conninfo))
+		return false;
+	if (pga_connect_to(a, s, conninfo, "hawser", seconds))
+		return true;
+	if (PQconnectionUsedPassword(s->conn) || strstr(a->why, "pg_hba.conf"))
+		pga_fail(a, "pg_hba.conf locks the agent out: begin it with \"local all %s peer\", and reload", a->user);
+	return false;
 }
 
 bool pga_ask(struct pga_session *s, const char *sql)

@@ -260,6 +260,71 @@ def test_a_slot_is_bounded_and_its_standby_returns(pair):
 
 
 @RELEASE
+def test_a_primary_whose_shutdown_never_ends_fails_its_check(pair):
+    old, new = pair
+    old.node.run("setsid", "-f", *lab_postgres.psql("SELECT pg_sleep(999)"))
+    wait_for(lambda: old.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), "a session", every=0.2)
+    sh(old.node, "kill $(head -n 1 %s/postmaster.pid)" % DATA)
+    wait_for(lambda: "stopping" in old.node.read(DATA + "/postmaster.pid"), "a smart shutdown")
+    try:
+        old.do("status", 1, "shutting down", role="primary")
+    finally:
+        old.hand_over(new)
+
+
+@RELEASE
+def test_a_rule_that_locks_the_agent_out_is_named_and_blocks_no_commit(pair):
+    primary, standby = pair
+    rules = os.path.dirname(CONFIG) + "/pg_hba.conf"
+    reload = "kill -HUP $(head -n 1 %s/postmaster.pid)" % DATA
+    sh(primary.node, f"sed -i '1i local all postgres scram-sha-256' {rules}; {reload}")
+    standby.do("stop")
+    try:
+        primary.do("sync", 1)
+        sh(standby.node, "timeout 20 psql -h %s -U app postgres -c 'INSERT INTO written VALUES (1)'" % primary.name)
+        primary.do("position", 1, "local all postgres peer")
+    finally:
+        sh(primary.node, f"sed -i 1d {rules}; {reload}")
+
+
+@RELEASE
+def test_a_slot_is_called_unused_only_once_another_node_is_the_primary(pair):
+    old, new = pair
+    old.sql("SELECT pg_create_physical_replication_slot('barman', true)")
+    old.do("demote")
+    old.do("start")
+    said = old.do("position")
+    new.do("promote")
+    old.follow(new)
+    old.warns("unused slot barman")
+    old.sql("SELECT pg_drop_replication_slot('barman')")
+    assert "barman" not in said
+
+
+@RELEASE
+@pytest.mark.parametrize("archive", ["none", "expired"])
+def test_a_diverged_primary_returns_when_the_wal_since_the_fork_is_gone(pair, archive):
+    old, new = pair
+    old.sql("CHECKPOINT")
+    old.write(2)
+    new.do("promote")
+    old.do("sync")
+    old.write(1)
+    if archive == "expired":
+        old.set("restore_command", "/bin/false")
+    old.crash()
+    for size, rounds in ("0", 3), ("1GB", 0):
+        new.set("max_slot_wal_keep_size", size)
+        new.set("wal_keep_size", size)
+        for _ in range(rounds):
+            new.write(2)
+            new.sql("SELECT pg_switch_wal(); CHECKPOINT")
+    old.follow(new)
+    sh(old.node, "sed -i /^restore_command/d " + CONFIG)
+    assert old.rows() == ["2"] * 4 and (archive == "expired" or len(old.kept()) == 1)
+
+
+@RELEASE
 def test_two_timelines_with_one_number_are_told_apart(pair):
     first, second = pair
     first.do("demote")
@@ -330,7 +395,7 @@ def test_a_hanging_archiver_does_not_hold_up_a_switchover(pair):
     old.set("archive_mode", "off")
     old.write(1)
     done = old.node.run(*old.agent.argv("demote"), timeout=SLOW, check=True)
-    assert "by force" not in done.err
+    assert "by force" not in done.err and os.path.exists(old.node.path(DATA + "/standby.signal"))
     new.do("promote")
     old.follow(new)
     assert new.rows() == ["1"] and not old.kept()
@@ -342,7 +407,7 @@ def test_unlogged_tables_are_given_up_only_on_request(pair):
     primary.sql("CREATE UNLOGGED TABLE cache AS SELECT 1")
     primary.do("stop")
     argv = ["hawser-postgres", "--cluster", CLUSTER, "primary", standby.name]
-    sh(primary.node, "sed -i /^synchronous_standby_names/d %s/postgresql.auto.conf" % DATA)
+    standby.do("stop")
     refused, accepted = (primary.node.run(*argv, *more, text=lab_postgres.PASSWORD + "\n", timeout=SLOW)
                          for more in ([], ["--empty-unlogged"]))
     primary.do("start")

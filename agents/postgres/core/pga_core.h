@@ -41,6 +41,7 @@ bool pga_is_node_file(const char *name);
 
 /* ---- pga_history.c: how a copy can follow a primary ---- */
 
+#define PGA_TIMELINE_DIGITS 8 /* they begin the name of a WAL file */
 #define PGA_RECORD_HEAD 16 /* a WAL record's length, transaction and link to its predecessor */
 
 struct pga_history {
@@ -51,21 +52,35 @@ struct pga_history {
 
 struct pga_comparison {
 	struct pga_history own, primary;
+	uint32_t target; /* the newest timeline that the copy knows of, and so tries to reach */
 	uint64_t fork; /* where the primary has left the copy's timeline; 0: nowhere */
 	bool has_segment; /* the primary has the segment in which the copy's WAL ends ... */
 	bool same_tail; /* ... with the same bytes before that end */
+	bool fork_is_gone; /* the primary has removed the segment of the fork, and there is no archive */
 	bool torn; /* a part of a record follows that end */
 };
 
 enum pga_verdict {
 	PGA_STREAM,
 	PGA_TRIM, /* it can stream without its torn record */
+	PGA_RETARGET, /* it must forget a later timeline, of which it has replayed nothing */
 	PGA_FETCH, /* it needs WAL that only an archive may have */
 	PGA_REWIND,
 	PGA_CLONE,
 	PGA_FOREIGN,
 };
 
+#define PGA_STALL_LOOKS 60
+
+/* The progress of a server that takes no queries yet. */
+struct pga_replay {
+	uint64_t looked_ms;
+	uint64_t segment; /* the highest that it has reached, on any timeline */
+	unsigned idle_looks; /* since then */
+};
+
+/* One look at the title of the startup process. Returns whether it waits for WAL that does not come. */
+bool pga_replay_stalls(struct pga_replay *r, const char *title, bool sleeps);
 uint64_t pga_lsn_parse(const char *text); /* 0: it is none */
 uint64_t pga_fork_point(const char *history_file, uint32_t timeline);
 void pga_segment_name(uint32_t timeline, uint64_t lsn, uint64_t segment_size, char ret[25]);

@@ -57,6 +57,19 @@ bool pga_record_is_torn(const uint8_t head[PGA_RECORD_HEAD], uint64_t lsn, uint6
 	return length > room && (room < PGA_RECORD_HEAD || (previous && previous < lsn && lsn - previous <= MAX_RECORD));
 }
 
+bool pga_replay_stalls(struct pga_replay *r, const char *title, bool sleeps)
+{
+	const char *word = strrchr(title, ' ');
+	uint64_t segment = word && pga_is_segment(word + 1) ? strtoull(word + 1 + PGA_TIMELINE_DIGITS, NULL, 16) : 0;
+
+	r->idle_looks += sleeps;
+	if (segment > r->segment) {
+		r->segment = segment;
+		r->idle_looks = 0;
+	}
+	return r->idle_looks >= PGA_STALL_LOOKS;
+}
+
 /* Two nodes can give one number to different timelines, so the WAL itself must match too. */
 enum pga_verdict pga_judge(const struct pga_comparison *c)
 {
@@ -67,9 +80,11 @@ enum pga_verdict pga_judge(const struct pga_comparison *c)
 	if (c->own.system != c->primary.system)
 		return PGA_FOREIGN;
 	if (forked && c->own.lsn > c->fork)
-		return PGA_REWIND;
+		return c->fork_is_gone ? PGA_CLONE : PGA_REWIND;
 	if (c->own.lsn > c->primary.lsn || (c->has_segment && !c->same_tail))
 		return PGA_CLONE;
+	if (c->target > c->primary.timeline)
+		return PGA_RETARGET;
 	/* The standby would ask for the rest of that record, which the new timeline does not have. */
 	if (forked && c->own.lsn == c->fork && c->torn)
 		return PGA_TRIM;

@@ -128,6 +128,8 @@ static void each_history_gets_the_mildest_repair(void **state)
 		{ { .own = { 7, 2, 100 }, .fork = 200, .has_segment = true, .same_tail = true, .torn = true }, PGA_STREAM },
 		{ { .own = { 7, 2, 201 }, .fork = 200 }, PGA_REWIND },
 		{ { .own = { 7, 2, 100 }, .has_segment = true, .same_tail = true }, PGA_REWIND },
+		{ { .own = { 7, 2, 201 }, .fork = 200, .fork_is_gone = true }, PGA_CLONE },
+		{ { .own = { 7, 3, 100 }, .target = 4, .has_segment = true, .same_tail = true }, PGA_RETARGET },
 		{ { .own = { 7, 4, 100 } }, PGA_REWIND },
 	};
 
@@ -205,9 +207,22 @@ static void a_busy_primary_does_not_hang(void **state)
 	assert_false(pga_is_hung(&(struct pga_vitals){ .connects = true, .wrote_wal = true, .elapsed_ms = 15000 }));
 }
 
+static void a_replay_stalls_only_when_it_sleeps_at_one_segment(void **state)
+{
+	struct pga_replay r = { 0 };
+
+	(void)state;
+	for (int look = 0; look < PGA_STALL_LOOKS; look++)
+		assert_false(pga_replay_stalls(&r, "postgres: startup recovering 0000000100000000000000FF", true));
+	for (int look = 0; look < 2 * PGA_STALL_LOOKS - 1; look++)
+		assert_false(pga_replay_stalls(&r, "postgres: startup recovering 000000010000000100000000", look % 2));
+	assert_true(pga_replay_stalls(&r, "postgres: startup waiting for 000000020000000100000000", true));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_replay_stalls_only_when_it_sleeps_at_one_segment),
 		cmocka_unit_test(names_that_need_quotes_are_refused),
 		cmocka_unit_test(an_edit_replaces_each_spelling_and_nothing_else),
 		cmocka_unit_test(placeholders_work_inside_quotes),

@@ -23,6 +23,7 @@ life_hands     steps: work by hand that is forgotten
 life_world     steps: ordinary events of a machine room
 life_proof     steps: the test of a promised survival, and of harm that comes late
 life_copies    a replicated database: its redundancy, and faults of its copies
+life_backups   its archive and backups, and the recovery from them
 life_draw      shapes and rounds from a seed
 life_run       plays the rounds
 life_search    one life, drawn or replayed

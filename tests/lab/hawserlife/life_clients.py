@@ -95,3 +95,26 @@ class DatabaseClient(Log):
     def stop(self) -> None:
         self.over.set()
         self.thread.join()
+
+
+class Subscriber:
+    """Reads the database's changes through its address. It makes a new slot on a primary that has none."""
+
+    def __init__(self, client: Any) -> None:
+        self.path = client.lab.folder + "/subscribed"
+        read = ["env", "PGCONNECT_TIMEOUT=%d" % TIMEOUT, lab_disk.postgres_program("pg_recvlogical"), "-U", "app",
+                "-d", "host=%s dbname=postgres tcp_user_timeout=5000" % DB.address, "-S", "reports", "-P", "pgoutput",
+                "--create-slot", "--if-not-exists", "--start", "--no-loop", "-s", "1", "-F", "1", "-f", self.path,
+                "-o", "proto_version=1", "-o", "publication_names=rows"]
+        self.argv = lab_state.in_cgroup(client.lab.helper_cgroup, lab_state.in_netns(client.ns, read))
+        self.over = threading.Event()
+
+    def run(self) -> None:
+        while not self.over.wait(TIMEOUT):
+            with subprocess.Popen(self.argv, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as reader:
+                while reader.poll() is None and not self.over.wait(INTERVAL):
+                    pass
+                reader.kill()
+
+    def received(self) -> int:
+        return os.path.getsize(self.path) if os.path.exists(self.path) else 0

@@ -80,6 +80,7 @@ class Drawing:
                 (2, lambda: (self.one("disable", "disable", "stop"), *self.workloads())),
                 (1.5, lambda: ("freeze", *self.workloads())), (1, lambda: ("draft", self.role(), *self.edits())),
                 (2.5, lambda: ("maintenance", self.one("none", "stop-app", "stop-app", "restart-app", "restart-db"))),
+                (10 * self.is_replicated, lambda: ("archive-away", self.one("25", "40"))),
                 (10 * self.has_qnetd, lambda: ("qnetd-away",)),
                 (2, lambda: ("busy", "db" if self.focus == "db" else "app", self.one("40", "70")))]
 
@@ -94,6 +95,7 @@ class Drawing:
                 (1, lambda: ("change-key", *[self.role()][:self.dice.random() < 0.3])),
                 (0.5, lambda: ("restore-node", self.role())), (0.7, lambda: ("restore-cluster", *self.edits())),
                 (1, lambda: ("rotate-logs", self.role())), (0.5, lambda: ("drill", self.role())),
+                (3 * self.is_replicated, lambda: ("back-up",)), (4 * self.is_replicated, lambda: ("relocate", "db")),
                 (0.5, lambda: ("inspect", self.role()))]
 
     def by_hand(self) -> Table:

@@ -9,8 +9,8 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Callable, Collection, Iterator, NamedTuple
 
-from . import (life_advice, life_copies, life_file, life_hands, life_packages, life_power, life_proof, life_tasks,
-               life_updates, life_world)
+from . import (life_advice, life_backups, life_copies, life_file, life_hands, life_packages, life_power, life_proof,
+               life_tasks, life_updates, life_world)
 from .life_admin import FAULTS, STEPS, Admin, Limits, Skipped, within
 from .life_advice import Advice
 from .life_judge import Finding, Judge
@@ -93,6 +93,8 @@ class Life:
         outcome = self.play(())
         if not outcome.is_sound:
             return outcome
+        if self.site.shape.replicated:
+            life_backups.begin(self.admin)
         if self.site.shape.fstab:
             life_hands.add_fstab_lines(self.admin)
             self.advice.remember()
@@ -119,6 +121,13 @@ class Life:
             if watcher.done():
                 watcher.result()
         return Outcome(self.judge.findings, self.lines, is_sound)
+
+    def end(self) -> Finding | None:
+        """The last test of a sound cluster."""
+        known = len(self.judge.findings)
+        if self.site.shape.replicated:
+            life_backups.check_recovery(self.admin)
+        return next(iter(self.judge.findings[known:]), None)
 
     def clean_up(self) -> bool:
         """The daily look at the tools. After a finding all forgotten work goes, or each round would repeat it."""

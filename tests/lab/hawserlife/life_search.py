@@ -51,7 +51,8 @@ def live(shape: Shape, rounds: Callable[[Life], Iterable[Round]], settings: Sett
                 settings.echo("known fault: " + fault.name)
                 passed_over.append((fault, finding, len(played)))
             if not outcome.is_sound or (steps := next(upcoming, None)) is None:
-                return Ending(Story(shape, tuple(played)), None, outcome.lines, passed_over, life.admin.counts)
+                failure = life.end() if outcome.is_sound else None
+                return Ending(Story(shape, tuple(played)), failure, outcome.lines, passed_over, life.admin.counts)
             played.append(steps)
             settings.echo("round %d" % len(played))
             outcome = life.play(steps)

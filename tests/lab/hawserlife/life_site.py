@@ -7,13 +7,13 @@ import subprocess
 import tempfile
 from typing import Any
 
-from hawserlab import (Lab, lab_cluster, lab_conf, lab_disk, lab_postgres, lab_qnetd, lab_release, lab_systemd,
-                       lab_watchdog)
+from hawserlab import (Lab, lab_backrest, lab_cluster, lab_conf, lab_disk, lab_postgres, lab_qnetd, lab_release,
+                       lab_systemd, lab_watchdog)
 from hawserlab.lab_lab import TOP
 from hawserlab.lab_state import read_file, wait_for, write_file
 
 from . import life_file, life_packages, life_spellings
-from .life_clients import DatabaseClient, Log, WebClient
+from .life_clients import DatabaseClient, Log, Subscriber, WebClient
 from .life_network import Network
 from .life_story import Shape
 
@@ -55,8 +55,9 @@ class Site:
         self.first_stage = lab_release.stage_of(lab_release.RELEASES[-1]) if shape.released else self.stage
         self.devices = {name: stack.enter_context(lab_disk.disk(contents().name + "/" + name))
                         for name in life_file.DISKS if name != "db" or not shape.replicated}
+        self.archive = stack.enter_context(lab_backrest.repository())
         self.lab = stack.enter_context(Lab(shape.nodes + 1, stage=lab_release.INSTALLED, systemd=True,
-                                           show=[self.stage, self.first_stage], boot_delay=BOOT_SECONDS))
+                                           show=[self.stage, self.first_stage, self.archive], boot_delay=BOOT_SECONDS))
         self.network = Network(self.lab, shape.links)
         self.members = self.lab.nodes[:shape.nodes]
         self.conf = life_file.first_version(shape, self.numbers())  # what the administrator has sent last
@@ -76,6 +77,8 @@ class Site:
         client = self.lab.add_client()
         self.database = DatabaseClient(client, *(("app", "written") if shape.replicated else ("postgres", "sold")))
         stack.callback(self.database.stop)
+        self.subscriber = Subscriber(client)
+        stack.callback(self.subscriber.over.set)
         self.clients: dict[str, Log] = {"db": self.database}
         for workload in (life_file.WORKLOADS[name] for name in self.workloads if name in ANSWERS):
             web = WebClient(client, "http://%s:%d/" % (workload.address, workload.port), ANSWERS[workload.name])
@@ -111,9 +114,13 @@ class Site:
             os.makedirs(node.path(life_file.MOUNTPOINTS[name]), exist_ok=True)
 
     def prepare_copies(self) -> None:
+        """Small segments of WAL give the archive many files at little cost."""
+        self.lab.nodes[0].write("/etc/postgresql-common/createcluster.d/life.conf",
+                                "initdb_options = '--wal-segsize=1'\n")
         self.lab.boot()
         lab_postgres.install(self.lab.nodes)
         for node in self.lab.nodes:
+            lab_backrest.configure(node, self.archive, self.archive + "/away", "archive_timeout = 10")
             node.crash()
         wait_for(lambda: not any(node.pid() for node in self.lab.nodes), "the prepared machines to go down")
 

@@ -48,7 +48,8 @@ clustat_LDADD = $(ADMIN_LIBS)
 clusvcadm_SOURCES = \
 	admin/tools/clusvcadm.c admin/tools/clusvcadm_drain.h admin/tools/clusvcadm_drain.c admin/tools/clusvcadm_dry.h \
 	admin/tools/clusvcadm_dry.c admin/tools/clusvcadm_run.h admin/tools/clusvcadm_run.c admin/tools/clusvcadm_why.h \
-	admin/tools/clusvcadm_why.c admin/tools/trip_print.h admin/tools/trip_print.c
+	admin/tools/clusvcadm_why.c admin/tools/clusvcadm_copies.h admin/tools/clusvcadm_copies.c \
+	admin/tools/trip_print.h admin/tools/trip_print.c
 clusvcadm_CPPFLAGS = $(ADMIN_CPPFLAGS)
 clusvcadm_LDADD = $(ADMIN_LIBS)
 

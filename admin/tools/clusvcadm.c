@@ -16,6 +16,7 @@
 #include "clu_args.h"
 #include "clu_client.h"
 #include "clu_stdout.h"
+#include "clusvcadm_copies.h"
 #include "clusvcadm_drain.h"
 #include "clusvcadm_dry.h"
 #include "clusvcadm_run.h"
@@ -171,23 +172,6 @@ static const char *operator_name(void)
 	return strlen(name) <= 32 && is_utf8(name) ? name : "";
 }
 
-/* Whoever stops a replicated service may be about to work on its data. The stop has succeeded, with or without this hint. */
-static void name_running_copies(const char *svc)
-{
-	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
-	const Hawser__RgStatus *all;
-	ProtobufCMessage *m = NULL;
-
-	q.verb = (char *)"status";
-	if (clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m) < 0)
-		return;
-	all = ((Hawser__RgAnswer *)m)->status;
-	for (size_t i = 0; all && i < all->n_services; i++)
-		if (!strcmp(all->services[i]->replica_of, svc) && all->services[i]->owner)
-			printf("A copy still runs as a standby. Before you change its data, run: clusvcadm -d %s\n", all->services[i]->name);
-	protobuf_c_message_free_unpacked(m, NULL);
-}
-
 #define COPY_START_S 30u /* for the copies of a new service */
 
 /* After a temporary failure it asks again, once a second. */
@@ -212,6 +196,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	Hawser__RgAnswer *a = NULL;
 	struct clu_client *c = NULL;
+	uint32_t primary;
 	int r;
 
 	if (v->letter == 'M' && !node) {
@@ -245,6 +230,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 		}
 	}
 	q.target = target ? target->nodeid : 0;
+	primary = clusvcadm_copies_before(v->letter, svc);
 	if (v->letter == 'r' || v->letter == 'M')
 		printf("Trying to %s %s%s%s...", v->words, svc, target ? " to " : "", target ? target->name : "");
 	else if (target)
@@ -263,8 +249,8 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 	if (r < 0)
 		clusvcadm_explain(r);
 	r = r < 0 ? 1 : finish(a, v, svc, target);
-	if (!r && (v->letter == 'd' || v->letter == 's'))
-		name_running_copies(svc);
+	if (!r)
+		clusvcadm_copies_after(v->letter, svc, primary);
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
 	clu_client_close(c);

@@ -210,8 +210,7 @@ static void run_delivery(struct alertd *a, const struct clu_node *to, struct del
 	if (alert_command(to, &alert, &c) < 0)
 		clu_out_fatal(a->out, 1, "out of memory");
 	else
-		clu_out_run(a->out, &(struct clu_run){ .id = (uint64_t)(d - a->deliveries) + 1, .argv = c.argv,
-			.input = c.input.data, .input_len = c.input.len, .deadline_ms = ALERT_LIMIT_S * 1000 });
+		clu_out_run(a->out, &(struct clu_run){ .id = (uint64_t)(d - a->deliveries) + 1, .argv = c.argv, .input = c.input.data, .input_len = c.input.len, .deadline_ms = ALERT_LIMIT_S * 1000 });
 	d->runs = true;
 	clu_buf_free(&c.input);
 }
@@ -465,8 +464,7 @@ void *alertd_core_new(const char *const *collector)
 
 	if (!a)
 		return NULL;
-	*a = (struct alertd){ .collector = collector, .shared = json_object(), .changed_ms = json_object(),
-		.retry_ms = json_object(), .complete_ms = CLU_NEVER };
+	*a = (struct alertd){ .collector = collector, .shared = json_object(), .changed_ms = json_object(), .retry_ms = json_object(), .complete_ms = CLU_NEVER };
 	if (a->shared && a->changed_ms && a->retry_ms)
 		return a;
 	alertd_core_free(a);

@@ -152,6 +152,8 @@ void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, e
 	ccsd_refs_times(&r);
 	check_lockspaces(&r);
 	ccsd_refs_exports(&r);
+	ccsd_names_unique(&r, "recipient", clu_node_child(root, "alerts"), "mail", "name", false);
+	ccsd_names_unique(&r, "recipient", clu_node_child(root, "alerts"), "webhook", "name", false);
 	ccsd_refs_rm(&r);
 	ccsd_names_free(r.names);
 }

@@ -142,7 +142,9 @@ static void check_attrs(struct walk *w, const struct clu_node *n, const struct c
 				clu_node_name(n), a->unused);
 		if (a && !ccsd_attr_fits(a, value, &must))
 			ccsd_found(w->f, is_others(e, a) ? w->unknown : CCSD_ERROR, "bad-value", n, name, "attribute %s=\"%.80s\" in <%s>: "
-				"not a valid value; it must be %s%s", name, value, clu_node_name(n), clu_buf_text(&must), !is_others(e, a) ? "" :
+				"not a valid value; it must be %s%s", name,
+				clu_secret_attr(clu_node_name(n), name) ? CLU_SECRET_MASK : value,
+				clu_node_name(n), clu_buf_text(&must), !is_others(e, a) ? "" :
 				a->old ? "; no program reads it: remove it" : "; until then its agent takes it as it can");
 		clu_buf_free(&must);
 	}

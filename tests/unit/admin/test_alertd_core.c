@@ -67,7 +67,8 @@ static void feed_range(unsigned first, unsigned last, struct clu_event ev)
 			if (a->type == CLU_ACT_REPLY) {
 				w.error = a->u.reply.error;
 				clu_buf_free(&w.answer);
-				clu_buf_printf(&w.answer, "%.*s", (int)a->u.reply.len, a->u.reply.len ? (const char *)a->u.reply.data : "");
+				clu_buf_printf(&w.answer, "%.*s", (int)a->u.reply.len,
+					a->u.reply.len ? (const char *)a->u.reply.data : "");
 			}
 		}
 		clu_out_free(out[n]);

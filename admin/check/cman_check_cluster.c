@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The running cluster: its problems, and what the loss of each node would do. clustat has the list, and is asked for it. */
+/* The running cluster: its problems, and what the loss of each node would do. */
 #include "config.h"
 
 #include "cman_check.h"
@@ -7,19 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "clu_capture.h"
+#include "admin_json.h"
+#include "clu_finding.h"
 #include "clu_resource.h"
+#include "collect.h"
 
-#define CLUSTAT HAWSER_SBIN_DIR "/clustat"
-#define ANSWER_S 30
 #define MOST_LINES 150 /* of problems, and of services: the report has room for CMAN_CHECK_MAX */
-
-static const char *text(const json_t *object, const char *key)
-{
-	const char *value = json_string_value(json_object_get(object, key));
-
-	return value ? value : "";
-}
 
 /* word: a severity, or the answer to "survives". */
 static enum cman_verdict verdict_of(const char *word)
@@ -31,17 +24,17 @@ static enum cman_verdict verdict_of(const char *word)
 	return strcmp(word, "unknown") ? CMAN_FINE : CMAN_UNSURE;
 }
 
-/* cmand has a finding of its own, and for root so has this node's file. A cluster that only serves GFS2 needs no rgmanager. */
+/* An ended cmand has a finding of its own, and for root so has this node's file. GFS2 alone needs no rgmanager. */
 static bool is_left_out(const json_t *problem, const struct clu_conf *conf, const char *own_name)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
-	const char *daemon = text(json_object_get(problem, "about"), "daemon");
+	const char *daemon = text_of(json_object_get(problem, "about"), "daemon");
 
-	if (!strcmp(text(problem, "kind"), "config-unsent"))
-		return !geteuid() && !strcmp(text(json_object_get(problem, "about"), "node"), own_name);
+	if (!strcmp(text_of(problem, "kind"), "config-unsent"))
+		return !geteuid() && !strcmp(text_of(json_object_get(problem, "about"), "node"), own_name);
 	if (!strcmp(daemon, "rgmanager"))
 		return !clu_res_any_service(rm);
-	return !strcmp(daemon, "cmand") && strstr(text(problem, "title"), "does not run");
+	return !strcmp(daemon, "cmand") && clu_finding_verb(problem) == CLU_DO_JOIN;
 }
 
 static void add_problems(const json_t *problems, const struct clu_conf *conf, const char *own_name, struct cman_findings *ret)
@@ -51,9 +44,9 @@ static void add_problems(const json_t *problems, const struct clu_conf *conf, co
 
 	for (size_t i = 0; i < MOST_LINES && (p = json_array_get(problems, i)); i++)
 		if (!is_left_out(p, conf, own_name))
-			cman_check_add(ret, "cluster", verdict_of(text(p, "severity")), text(p, "remedy"), "%s: %s",
-				text(p, "title"),
-				text(p, "cause"));
+			cman_check_add(ret, "cluster", verdict_of(text_of(p, "severity")), text_of(p, "remedy"), "%s: %s",
+				text_of(p, "title"),
+				text_of(p, "cause"));
 	if (json_array_size(problems) > MOST_LINES)
 		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --problems", "%zu further problems are not listed here",
 			json_array_size(problems) - MOST_LINES);
@@ -67,18 +60,18 @@ static void add_survival(const json_t *nodes, struct cman_findings *ret)
 	unsigned lines = 0;
 
 	for (size_t i = 0; (node = json_array_get(nodes, i)); i++) {
-		const char *name = text(node, "node");
+		const char *name = text_of(node, "node");
 
-		cman_check_add(ret, "survival", verdict_of(text(node, "survives")), NULL, "if %s fails: %s", name,
-			text(node, "summary"));
+		cman_check_add(ret, "survival", verdict_of(text_of(node, "survives")), NULL, "if %s fails: %s", name,
+			text_of(node, "summary"));
 		for (size_t k = 0; (s = json_array_get(json_object_get(node, "services"), k)); k++) {
-			const char *to = text(s, "to"), *why = text(s, "why");
+			const char *to = text_of(s, "to"), *why = text_of(s, "why");
 			bool is_fine = *to || json_is_true(json_object_get(s, "expected"));
 
 			if (++lines <= MOST_LINES)
 				cman_check_add(ret, "survival", is_fine ? CMAN_FINE : CMAN_DOUBT, NULL,
 					"if %s fails: %s %s%s%s%s", name,
-					text(s, "service"), *to ? "moves to " : "stays down", to, *why ? ": " : "", why);
+					text_of(s, "service"), *to ? "moves to " : "stays down", to, *why ? ": " : "", why);
 		}
 	}
 	if (lines > MOST_LINES)
@@ -88,18 +81,13 @@ static void add_survival(const json_t *nodes, struct cman_findings *ret)
 
 void cman_check_cluster(const struct clu_conf *conf, const char *own_name, struct cman_findings *ret)
 {
-	struct clu_buf out = CLU_BUF_INIT;
-	json_t *answer;
+	json_t *answer = collect_state(COLLECT_RECHECK);
 
-	(void)clu_capture((const char *[]){ CLUSTAT, "--survival", "--json", NULL }, ANSWER_S, &out, NULL);
-	answer = json_loadb(clu_buf_text(&out), out.len, 0, NULL);
 	if (answer) {
 		add_problems(json_object_get(answer, "problems"), conf, own_name, ret);
 		add_survival(json_object_get(answer, "survival"), ret);
 	} else {
-		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --survival",
-			"its problems are not known: clustat gave no answer");
+		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --survival", "its problems are not known");
 	}
 	json_decref(answer);
-	clu_buf_free(&out);
 }

@@ -9,8 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "admin_json.h"
+#include "ccs_model.h"
 #include "ccs_rehearsal.h"
 #include "ccsd_validate.h"
+#include "clu_finding.h"
 #include "clu_path.h"
 #include "cman_check_install.h"
 
@@ -36,27 +39,34 @@ static const char *part_of(const struct ccsd_finding *f)
 	return "config";
 }
 
-/* Its text says what is, why, and behind the last semicolon what to do. */
+static const char *package_of(const struct clu_node *device)
+{
+	const char *agent = clu_node_attr(device, "agent");
+
+	return agent && (!strcmp(agent, "fence_xvm") || !strcmp(agent, "fence_virt")) ? "fence-virt" : "fence-agents";
+}
+
 static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 {
-	const char *todo = NULL;
-	bool package = !strcmp(f->id, "no-agent");
-	bool virt = strstr(f->text, "\"fence_xvm\"") || strstr(f->text, "\"fence_virt\"");
+	bool lacks_agent = !strcmp(f->id, "no-agent"), is_fence = !strcmp(clu_node_name(f->node), "fencedevice");
+	const char *package = is_fence ? package_of(f->node) : "resource-agents";
+	json_t *found;
 
 	/* A reader gets the version in force without its passwords. */
 	if (geteuid() && !strcmp(f->id, "hidden-value"))
 		return;
-	for (const char *p = strstr(f->text, "; "); p; p = strstr(p + 2, "; "))
-		todo = p;
-	cman_check_add(ret, part_of(f), f->severity == CCSD_ERROR ? CMAN_FAULT : CMAN_DOUBT, NULL, "line %d: %.*s", f->line,
-		todo ? (int)(todo - f->text) : (int)strlen(f->text), f->text);
-	if (package && !strcmp(clu_node_name(f->node), "fencedevice"))
-		cman_check_remedy(ret, "%s", cman_install_remedy("", virt ? "fence-virt" : "fence-agents"));
-	else if (package)
-		cman_check_remedy(ret, "%s, or copy the agent to /usr/share/cluster on every node",
-			cman_install_remedy("", "resource-agents"));
-	else
-		cman_check_remedy(ret, "ccs_tool edit: %s", todo ? todo + 2 : "correct it");
+	found = ccs_model_finding(f);
+	cman_check_add(ret, part_of(f), f->severity == CCSD_ERROR ? CMAN_FAULT : CMAN_DOUBT, NULL, "line %d: %s", f->line,
+		text_of(found, "cause"));
+	if (lacks_agent) {
+		cman_check_remedy(ret, "%s%s", cman_install_remedy("", package),
+			is_fence ? "" : ", or copy the agent to /usr/share/cluster on every node");
+		json_array_clear(GET(found, "actions"));
+		clu_finding_action(found, CLU_DO_INSTALL, package);
+	} else {
+		cman_check_remedy(ret, "ccs_tool edit: %s", *text_of(found, "remedy") ? text_of(found, "remedy") : "correct it");
+	}
+	json_decref(found);
 }
 
 static void check_delays(const struct clu_conf *conf, struct cman_findings *ret)

@@ -4,7 +4,6 @@
 
 #include "cman_check.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -38,7 +37,7 @@ static bool has_method(const struct cman_plan *p, unsigned node)
 static void ask_more(struct asking *a)
 {
 	for (; a->next < a->plan->n_nodes && a->open < AT_ONCE; a->next++) {
-		const char *const argv[] = { FENCE_NODE, "-S", "-v", a->plan->nodes[a->next].name, NULL };
+		const char *const argv[] = { FENCE_NODE, "-S", "--brief", a->plan->nodes[a->next].name, NULL };
 		const struct clu_run run = { .id = a->next + 1, .argv = argv, .deadline_ms = STATUS_MS };
 
 		if (!has_method(a->plan, a->next))
@@ -50,29 +49,19 @@ static void ask_more(struct asking *a)
 		qb_loop_stop(a->loop);
 }
 
-/* What the agent said is the reason; what fence_node says of it stands behind. */
-static void reason(const char *tail, char *ret, size_t size)
-{
-	static const char said[] = "agent said: ";
-	const char *p = strstr(tail, said);
-
-	p = p ? p + strlen(said) : tail;
-	snprintf(ret, size, "%.*s", (int)strcspn(p, "\n"), p);
-}
-
 static void on_end(void *ctx, const struct clu_child_end *e)
 {
 	struct asking *a = ctx;
 	const char *name = a->plan->nodes[e->id - 1].name;
-	char why[200];
 
 	a->open--;
 	if (!e->start_error && !e->exit_code && !e->timed_out) {
 		a->good++;
 	} else {
-		reason(e->tail, why, sizeof(why));
-		cman_check_add(a->ret, PART, CMAN_FAULT, NULL, "%s could not be fenced from here: %s", name,
-			e->timed_out ? "its devices do not answer" : why);
+		const char *why = e->timed_out ? "its devices do not answer" : e->tail;
+
+		cman_check_add(a->ret, PART, CMAN_FAULT, NULL, "%s could not be fenced from here: %.*s", name,
+			(int)strcspn(why, "\n"), why);
 		cman_check_remedy(a->ret, "correct the fault that the agent names, then try it: fence_node -S -v %s", name);
 	}
 	ask_more(a);

@@ -9,6 +9,7 @@
 
 #include "ccs_rehearsal.h"
 #include "clu_client.h"
+#include "clu_finding.h"
 #include "clu_table.h"
 #include "rehearse.h"
 #include "rg_agents.h"
@@ -144,6 +145,8 @@ static void add_effect(struct rehearse *x, const struct rg_effect *e)
 	json_object_update_new(line, json_pack("{s:o, s:s, s:o, s:o, s:s, s:o, s:b}", "service", clu_json_text(e->name), "action",
 					     kinds[e->kind].action, "from", clu_json_text(from), "to", clu_json_text(to), "state",
 					     rg_state_name(e->state), "why", clu_json_text(why), "certain", !e->varies));
+	json_object_set_new(json_object_get(line, "about"), "service", clu_json_text(e->name));
+	clu_finding_action(line, e->needs_primary ? CLU_DO_PROMOTE : CLU_DO_NOTHING, e->name);
 	clu_buf_free(&text);
 }
 
@@ -218,7 +221,7 @@ static void add_failing_starts(struct rehearse *x, const struct rg_rehearsal *r)
 		if (!findings)
 			findings = status_findings();
 		if (status_start_would_fail(findings, e->name, node_name(x, e->to), &text))
-			ccs_model_outcome(x->result, "failover", "danger", "%s.", clu_buf_text(&text));
+			ccs_model_outcome(x->result, "failover-cannot-run", "danger", "%s.", clu_buf_text(&text));
 		clu_buf_free(&text);
 	}
 	json_decref(findings);
@@ -237,9 +240,18 @@ static void add_stranded(struct rehearse *x, const struct rg_rehearsal *r, const
 	if (n > MAX_NAMED)
 		clu_buf_printf(&names, " and %u more", n - MAX_NAMED);
 	if (n)
-		ccs_model_outcome(x->result, "failover", "warning", "After a loss of %s, no other member would run %s.", node->name,
-			clu_buf_text(&names));
+		ccs_model_outcome(x->result, "failover-no-standby", "warning",
+			"After a loss of %s, no other member would run %s.", node->name, clu_buf_text(&names));
 	clu_buf_free(&names);
+}
+
+static void add_unfenced(struct rehearse *x, const char *node)
+{
+	json_t *f = ccs_model_outcome(x->result, "failover-cannot-fence", "warning",
+		"After a loss of %s, no service would start until an operator acts: the node has no fence method.", node);
+
+	json_object_set_new(json_object_get(f, "about"), "node", clu_json_text(node));
+	clu_finding_action(f, CLU_DO_ADD_FENCING, node);
 }
 
 static void add_losses(struct rehearse *x, const struct rg_rehearsal *r)
@@ -253,9 +265,7 @@ static void add_losses(struct rehearse *x, const struct rg_rehearsal *r)
 
 		add_stranded(x, r, node);
 		if ((is_new || rg_rm_has_fencing(&before, node->nodeid)) && !rg_rm_has_fencing(&after, node->nodeid))
-			ccs_model_outcome(x->result, "failover", "warning",
-				"After a loss of %s, no service would start until an operator acts: the node has no fence method.",
-				node->name);
+			add_unfenced(x, node->name);
 	}
 }
 

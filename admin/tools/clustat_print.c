@@ -134,14 +134,10 @@ static void command(const char *text, const char *name, struct clu_buf *ret)
 		clu_buf_str(ret, text);
 }
 
-static bool is_manual_fencing(const char *remedy)
+static void end_of_wait(const struct clustat_service *s, struct clu_buf *ret)
 {
-	return !strncmp(remedy, "fence_ack_manual", strlen("fence_ack_manual"));
-}
-
-static void end_of_wait(const char *remedy, struct clu_buf *ret)
-{
-	clu_buf_printf(ret, "   to end the wait: %s%s\n", remedy, is_manual_fencing(remedy) ? " (only if you know that the machine is off)" : "");
+	clu_buf_printf(ret, "   to end the wait: %s%s\n", s->remedy,
+		clustat_verb(s) == CLU_DO_CONFIRM_OFF ? " (only if you know that the machine is off)" : "");
 }
 
 /* One that is not up and not on its way: why, and the command that changes that. */
@@ -155,8 +151,8 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 	if (*s->wait && s->state != RG_FAILED)
 		clu_buf_printf(ret, "   waits for %s\n", s->wait);
 	/* A fencing does not start it. */
-	if (is_manual_fencing(s->remedy) || (!strncmp(s->remedy, "fence_", strlen("fence_")) && s->state != RG_FAILED)) {
-		end_of_wait(s->remedy, ret);
+	if (clustat_verb(s) == CLU_DO_CONFIRM_OFF || (clustat_verb(s) == CLU_DO_FENCE && s->state != RG_FAILED)) {
+		end_of_wait(s, ret);
 		return;
 	}
 	/* An enable ends no wait and no recovery. */
@@ -165,7 +161,7 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 	clu_buf_str(ret, s->removed ? "   to clear it: " : "   to start it: ");
 	if (*s->remedy)
 		command(s->remedy, s->name, ret);
-	if (s->state == RG_FAILED && !strncmp(s->remedy, "clusvcadm -U ", strlen("clusvcadm -U ")))
+	if (s->state == RG_FAILED && clustat_verb(s) == CLU_DO_UNFREEZE)
 		clu_buf_printf(ret, ", then clusvcadm -d %s", name);
 	if (!s->removed && (!*s->remedy || s->state == RG_FAILED))
 		clu_buf_printf(ret, "%sclusvcadm -e %s", *s->remedy ? ", then " : "", name);
@@ -198,7 +194,7 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 			continue;
 		clu_buf_printf(ret, " %s waits for %s\n", s->name, s->wait);
 		if (*s->remedy)
-			end_of_wait(s->remedy, ret);
+			end_of_wait(s, ret);
 	}
 }
 

@@ -112,7 +112,8 @@ static bool dlmd_is_unused(const char *subject, struct clu_buf *why)
 	}
 	if (known)
 		clu_buf_printf(why, "lock spaces of dlmd are in use: %s. End their programs, or give up orphan locks with: "
-				    "dlm_tool leave SPACE", clu_buf_text(&used));
+				    "dlm_tool leave SPACE",
+			clu_buf_text(&used));
 	else
 		clu_buf_str(why, "dlmd does not answer, so its locks may be in use: see dlmd.log");
 	unused = known && !used.len && !used.error;

@@ -17,8 +17,8 @@
 #define GUARD_MAX 64
 
 /* In the order of their stop. */
-#define ALL_UNITS \
-	"rgmanager.service", "lvmlocks.service", "lvmlockd.service", "dlmd.service", "dlm.service", "gnbd_import.service", \
+#define ALL_UNITS                                                                                                           \
+	"rgmanager.service", "lvmlocks.service", "lvmlockd.service", "dlmd.service", "dlm.service", "gnbd_import.service",  \
 		"gnbd_serv.service", "fenced.service", "cmannotifyd.service", "qdiskd.service", "corosync-notifyd.service", \
 		"hawser-alertd.service", "cman.service", "ccsd.service"
 

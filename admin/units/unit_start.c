@@ -114,7 +114,8 @@ static bool is_inactive(const char *group)
 		if (strcmp(name, group) != 0)
 			continue;
 		printf("lvmlockd has died while volumes of %s are active: deactivate them on this node (clusvcadm --drain NODE), "
-		       "and run systemctl start lvmlockd\n", group);
+		       "and run systemctl start lvmlockd\n",
+			group);
 		return false;
 	}
 	if (!listed)

@@ -13,7 +13,7 @@
 
 #define SYSTEMCTL(...) unit_run(UNIT_ASK_S, WORDS("systemctl", __VA_ARGS__))
 /* Cuts the text up. */
-#define EACH_WORD(word, text, separators) \
+#define EACH_WORD(word, text, separators)                                               \
 	for (char *word##_rest, *word = strtok_r(text, separators, &word##_rest); word; \
 		word = strtok_r(NULL, separators, &word##_rest))
 

@@ -8,13 +8,29 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_finding.h"
 #include "clu_table.h"
 
-static json_t *finding(const struct ccsd_finding *f)
+/* The text ends with "; WHAT TO DO" (ccsd_findings.h). */
+json_t *ccs_model_finding(const struct ccsd_finding *f)
 {
-	json_t *o = json_pack("{s:i, s:i, s:s, s:s, s:s}", "line", f->line, "column", f->column, "severity",
-		ccsd_severity_name(f->severity), "id", f->id, "message", f->text);
+	struct clu_buf cause = CLU_BUF_INIT;
+	const char *last = NULL;
+	char line[12];
+	json_t *o;
 
+	for (const char *p = f->text; (p = strstr(p, "; ")); p++)
+		last = p;
+	clu_buf_append(&cause, f->text, last ? (size_t)(last - f->text) : strlen(f->text));
+	snprintf(line, sizeof(line), "%d", f->line);
+	o = clu_finding_json(&(struct clu_finding){ f->id, ccsd_severity_name(f->severity),
+		ABOUT("line", line, "element", f->node ? clu_node_name(f->node) : NULL, "attribute", f->attr),
+		.cause = clu_buf_text(&cause), .remedy = last ? last + 2 : NULL });
+	clu_finding_action(o, f->severity == CCSD_NOTE ? CLU_DO_NOTHING : CLU_DO_EDIT_CONFIG);
+	clu_buf_free(&cause);
+	/* COMPAT: the members of release 1.0.0. */
+	json_object_update_new(o, json_pack("{s:i, s:i, s:s, s:o}", "line", f->line, "column", f->column, "id", f->id,
+					  "message", clu_json_text(f->text)));
 	if (f->node)
 		(void)json_object_set_new(o, "element", json_string(clu_node_name(f->node)));
 	if (f->attr)
@@ -27,7 +43,7 @@ json_t *ccs_model_findings(const char *file, const struct ccsd_report *r, bool v
 	json_t *list = json_array(), *root;
 
 	for (unsigned i = 0; i < r->findings.n; i++)
-		(void)json_array_append_new(list, finding(&r->findings.list[i]));
+		(void)json_array_append_new(list, ccs_model_finding(&r->findings.list[i]));
 	root = json_pack("{s:s, s:b, s:i, s:i, s:o}", "file", file, "valid", valid, "errors",
 		(int)r->findings.n_by[CCSD_ERROR], "warnings", (int)r->findings.n_by[CCSD_WARNING], "findings", list);
 	if (r->conf)
@@ -44,7 +60,14 @@ static const char *const keys[CCS_NEFFECTS] = {
 	[CCS_CLUSTER] = "cluster",
 };
 
-json_t *ccs_model_outcome(json_t *to, const char *topic, const char *level, const char *fmt, ...)
+static const char *severity_of(const char *level)
+{
+	if (!strcmp(level, "danger"))
+		return "fault";
+	return strcmp(level, "warning") ? "notice" : level;
+}
+
+json_t *ccs_model_outcome(json_t *to, const char *kind, const char *level, const char *fmt, ...)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	json_t *entry;
@@ -53,7 +76,10 @@ json_t *ccs_model_outcome(json_t *to, const char *topic, const char *level, cons
 	va_start(ap, fmt);
 	clu_buf_vprintf(&text, fmt, ap);
 	va_end(ap);
-	entry = json_pack("{s:s, s:s, s:o}", "topic", topic, "level", level, "text", clu_json_text(clu_buf_text(&text)));
+	entry = clu_finding_json(&(struct clu_finding){ kind, severity_of(level), .cause = clu_buf_text(&text) });
+	/* COMPAT: the members of release 1.0.0. */
+	json_object_update_new(entry, json_pack("{s:s%, s:s, s:O}", "topic", kind, strcspn(kind, "-"), "level", level,
+					      "text", json_object_get(entry, "cause")));
 	clu_buf_free(&text);
 	return json_array_append_new(json_object_get(to, "outcome"), entry) < 0 ? NULL : entry;
 }
@@ -89,7 +115,7 @@ static void add_lockout(const struct clu_conf *a, const struct clu_conf *b, stru
 	if (ccs_changes_key(a, b))
 		ccs_lockout_text(b, members, &text);
 	if (text.len)
-		ccs_model_outcome(all, "corosync", "warning", "%s", clu_buf_text(&text));
+		ccs_model_outcome(all, "corosync-lockout", "warning", "%s", clu_buf_text(&text));
 	clu_buf_free(&text);
 }
 
@@ -133,9 +159,11 @@ json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struc
 	add_quorum(a, b, members, all);
 	add_lockout(a, b, members, all);
 	if (ccs_maintenance(a) && !ccs_maintenance(b))
-		ccs_model_outcome(all, "maintenance", "warning", "Maintenance mode ends: rgmanager starts each service that does not run.");
+		ccs_model_outcome(all, "maintenance-ends", "warning",
+			"Maintenance mode ends: rgmanager starts each service that does not run.");
 	if (!ccs_maintenance(a) && ccs_maintenance(b))
-		ccs_model_outcome(all, "maintenance", "warning", "Maintenance mode begins: no service is checked, or fails over.");
+		ccs_model_outcome(all, "maintenance-begins", "warning",
+			"Maintenance mode begins: no service is checked, or fails over.");
 	return all;
 }
 

@@ -5,7 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
+#include "admin_json.h"
+#include "clu_client.h"
 #include "clu_path.h"
 #include "clu_running.h"
 #include "console_verbs.h"
@@ -68,8 +71,7 @@ static json_t *merge(const json_t *kept, const json_t *live)
 	all = calloc(json_object_size(index) + 1, sizeof(*all));
 	if (!all)
 		return NULL;
-	json_object_foreach(index, key, e)
-	{
+	json_object_foreach(index, key, e) {
 		all[n] = (struct event){ time_of(e), n, e };
 		n++;
 	}
@@ -96,11 +98,34 @@ static json_t *ask(const char *daemon, const char *tool, const char *verb, struc
 	return NULL;
 }
 
+/* Who has joined the fence domain, or left it in order, as further rows of "fence_tool history". */
+static void add_members(json_t *rows, struct clu_buf *warning)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = clu_client_history("fenced", CLU_CLIENT_DEADLINE_MS, &text);
+	json_t *notes = json_loadb(clu_buf_text(&text), text.len, 0, NULL), *note;
+
+	if (r < 0)
+		clu_buf_printf(warning, "fenced does not tell which nodes have joined: %s.\n", strerror(-r));
+	EACH(note, notes) {
+		const struct tm *tm = localtime(&(time_t){ (time_t)time_of(note) });
+		char when[32];
+
+		if (!text_is(note, "event", "fdom.member") || !tm || !strftime(when, sizeof(when), "%F %T", tm))
+			continue;
+		json_array_append_new(rows, json_pack("{s:f, s:s, s:s, s:s, s:s, s:s}", "t", time_of(note), "time", when,
+						    "node", text_of(note, "object"), "event", text_is(note, "new", "member") ? "joined" : "left",
+						    "why", "", "details", text_of(note, "fields")));
+	}
+}
+
 static json_t *with_latest(const json_t *kept, struct clu_buf *warning)
 {
 	const json_t *moves = json_object_get(ask("rgmanager", "clustat", "--history", warning), "history");
-	const json_t *fencing = ask("fenced", "fence_tool", "history", warning);
+	json_t *fencing = ask("fenced", "fence_tool", "history", warning);
 
+	if (fencing)
+		add_members(fencing, warning);
 	return json_pack("{s:o, s:o}", "moves", merge(json_object_get(kept, "moves"), moves), "fencing",
 		merge(json_object_get(kept, "fencing"), fencing));
 }

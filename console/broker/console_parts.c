@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "admin_json.h"
 #include "cman_call.h"
 #include "cman_info.h"
 #include "collect.h"
@@ -57,13 +58,31 @@ struct console_answer console_collect(const char *name)
 	return part ? console_ok(part) : console_error(502, "%s", clu_buf_text(&why));
 }
 
+/* The copy of a replicated service stays on its node. */
+static bool is_failover(const json_t *move)
+{
+	return text_is(json_array_get(GET(move, "stages"), 0), "stage", "lost") &&
+	       strncmp(text_of(move, "service"), "replica:", strlen("replica:")) != 0;
+}
+
+static json_int_t started_ms(const json_t *move)
+{
+	const json_t *stage;
+
+	EACH(stage, GET(move, "stages"))
+		if (text_is(stage, "stage", "started"))
+			return number_of(stage, "after_ms");
+	return -1;
+}
+
 struct console_answer console_read_failover(void)
 {
 	struct console_answer a = console_run_json((const char *[]){ "clustat", "--history", "--json", NULL });
 	json_t *last = json_null(), *move;
 
 	for (size_t i = 0; (move = json_array_get(json_object_get(a.body, "history"), i)); i++)
-		if (!strcmp(console_string(json_array_get(json_object_get(move, "stages"), 0), "stage"), "lost"))
+		if (is_failover(move) &&
+			(!json_equal(GET(move, "time"), GET(last, "time")) || started_ms(move) >= started_ms(last)))
 			last = move;
 	return a.status == 200 ? console_ok(last) : a;
 }

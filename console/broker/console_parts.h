@@ -13,7 +13,7 @@ int console_look_prepare(void);
 struct console_answer console_look(void);
 void console_look_keep(void);
 struct console_answer console_collect(const char *name); /* as collect_part() */
-/* The newest move of "clustat --history" that began with the loss of a node, or null. */
+/* The slowest move of "clustat --history" that began with the last loss of a node, or null. */
 struct console_answer console_read_failover(void);
 
 #endif

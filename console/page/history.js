@@ -17,7 +17,7 @@ const PAGE = 50;
 const LOG_MARGIN_S = 5;
 // A node fell silent well before the others gave it up.
 const LOSS_MARGIN_S = 30;
-const KINDS = { "": "All", services: "Services", fencing: "Fencing", changes: "Changes" };
+const KINDS = { "": "All", services: "Services", fencing: "Nodes", changes: "Changes" };
 
 const shown = { kind: "", text: "", most: PAGE, open: "" };
 

@@ -6,7 +6,7 @@ import { bytes, count, shortName } from "./format.js";
  * @typedef {import("./types.js").State} State
  * @typedef {import("./types.js").Service} Service
  * @typedef {{tone: import("./types.js").Tone, word: string, detail?: string}} Status
- * @typedef {import("./types.js").Judged & {tone: import("./types.js").Tone, link: string}} Problem
+ * @typedef {import("./types.js").Judged & {tone: import("./types.js").Tone, link: string, effects?: Problem[]}} Problem
  */
 
 // rgmanager's states in which a service has an owner that runs it.
@@ -140,6 +140,23 @@ function linkOf({ kind, about }) {
  */
 export const problemsOf = (state) =>
   (state.problems || []).map((problem) => ({ ...problem, tone: TONES[problem.severity] || "warn", link: linkOf(problem) }));
+
+/**
+ * Each cause with its effects, and with the tone of the worst among them.
+ * @param {Problem[]} problems worst first @returns {Problem[]}
+ */
+export function byCause(problems) {
+  /** @type {Map<string, Problem[]>} */
+  const groups = new Map();
+  for (const problem of problems) {
+    const key = problem.caused_by || problem.key || problem.title;
+    groups.set(key, [...groups.get(key) || [], problem]);
+  }
+  return [...groups.values()].map((all) => {
+    const cause = all.find((problem) => !problem.caused_by) || all[0];
+    return { ...cause, tone: all[0].tone, severity: all[0].severity, effects: all.filter((other) => other !== cause) };
+  });
+}
 
 /** @param {State} state @returns {Status} */
 function pairHeadline({ node, pulse }) {

@@ -34,8 +34,9 @@ export function survivalCard({ survival = [] }) {
 }
 
 /** @param {Fate} fate */
-const fateLine = ({ service, to, why, expected }) => h("li", null, mark(to && "ok" || expected && "off" || "bad"),
-  h("b.name", null, `${shortName(service)} ${to ? `moves to ${to}` : "stays down"}`), h("small", null, why));
+const fateLine = ({ service, to, why, expected, proven }) => h("li", null, mark(to && "ok" || expected && "off" || "bad"),
+  h("b.name", null, `${shortName(service)} ${to ? `moves to ${to}` : "stays down"}`),
+  h("small", null, [to && (proven ? "has run there" : "only checked there"), why].filter(Boolean).join("; ")));
 
 /** @param {State} state @param {string} name */
 export function crashOutcome(state, name) {

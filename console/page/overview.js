@@ -2,7 +2,7 @@
 // Overview: one sentence, the problems, what runs where, and the last failover.
 import { h } from "./dom.js";
 import { bytes, capital, count, duration, shortName } from "./format.js";
-import { headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf } from "./model.js";
+import { byCause, headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf } from "./model.js";
 import { moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
 import { remedyButtons } from "./remedies.js";
 import { query } from "./store.js";
@@ -11,16 +11,23 @@ import { badge, button, empty, formButton, mark, meter, notice, section, since, 
 /** @typedef {import("./types.js").State} State @typedef {import("./types.js").Service} Service */
 
 const MOST_PROBLEMS = 6;
+const MOST_EFFECTS = 5;
 const MOST_COLUMNS = 6;
 const MOST_CHIPS = 60;
 
+/** @param {import("./model.js").Problem[]} effects */
+const effectList = (effects) => h("ul.effects", { "aria-label": "Consequences" },
+  effects.slice(0, MOST_EFFECTS).map(({ tone, title, cause, link: href }) =>
+    h("li.line", null, mark(tone), h("a.grow", { href, title: cause }, title))),
+  effects.length > MOST_EFFECTS && h("li.dim", null, `and ${count(effects.length - MOST_EFFECTS, "more consequence")}`));
+
 /** @param {State} state @param {import("./model.js").Problem} problem */
 function problemCard(state, problem) {
-  const { tone, title, cause, remedy, since: time, link: href } = problem;
+  const { tone, title, cause, remedy, since: time, link: href, effects = [] } = problem;
   const buttons = remedyButtons(state, problem);
   return h(`li.card.problem.${tone}`, { "data-key": title },
     h("div.line", null, mark(tone), h("a.name.grow", { href }, title), time ? h("span.dim", null, since(time)) : null),
-    h("p", null, cause), remedy && h("p.remedy", null, remedy),
+    h("p", null, cause), effects.length > 0 && effectList(effects), remedy && h("p.remedy", null, remedy),
     h("div.buttons", null, buttons.length ? buttons : button("Show details", () => (location.hash = href))));
 }
 
@@ -81,7 +88,8 @@ function lastFailover({ failover: move, errors }) {
   return h("div.card.failover", null,
     h("div.line", null, h("h3.grow", null, moveTitle(move), move.state === "started" && ` in ${duration(moveTime(move))}`),
       h("span.dim", null, since(move.time), " ago")),
-    moveBar(move), moveSteps(move), h("small", null, "Times count from the detection of the loss."));
+    moveBar(move), moveSteps(move),
+    h("small", null, `Times count from ${move.silent_ms ? "the node's last sign of life" : "the detection of the loss"}.`));
 }
 
 /**
@@ -99,7 +107,7 @@ const welcome = (state, ofRouters) => [
 
 /** @param {State} state */
 export function view(state) {
-  const problems = problemsOf(state);
+  const problems = byCause(problemsOf(state));
   if (!state.quorum && !isPair(state) && state.daemons?.ccsd === "down" && query("setup").data?.obstacle === null) {
     return welcome(state, problems.filter((problem) => problem.link === "#/balancing"));
   }

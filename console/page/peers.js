@@ -16,8 +16,7 @@ export const consolesOf = (state) => [{ node: state.node, on: "", absent: "" },
       state.peers?.find((peer) => peer.name === name)?.console === "absent" && "hawser-console does not run there." || "" }))];
 
 /** @param {string} error of a node that was asked through another */
-export const peerError = (error) =>
-  (error.startsWith("Only actions on real servers") ? "Its console is of an earlier release. Upgrade it." : error.replace(" Nothing was done.", ""));
+export const peerError = (error) => error.replace(" Nothing was done.", "");
 
 /** @param {State} state @param {string} route @param {Record<string, string>} parameters @param {unknown} [stamp] @returns {Survey} */
 export function askAll(state, route, parameters, stamp) {

@@ -20,6 +20,7 @@ const ASK_AGAIN_S = 2;
 /** @type {Record<string, import("./types.js").Tone>} the states of a resource that last */
 const TONES = { started: "ok", stopped: "off", disabled: "warn", failed: "bad" };
 const REASON = [{ name: "reason", label: "Reason", hint: "Optional. It is recorded with your name." }];
+const STOP_LASTS = "The service is disabled, and stays off. Enable starts it.";
 const AFTER_FAILURE = "The service failed to stop and may still hold its resources. Check its node first.";
 
 /**
@@ -37,8 +38,9 @@ function actions(service, verdicts) {
     [["disabled", "stopped"].includes(service.state_name), "enable", { nodes }],
     [isRunning(service), "restart"],
     [isRunning(service), "freeze", { inputs: REASON }],
-    [isRunning(service), "stop"],
-    [service.state_name !== "disabled", "disable",
+    // What "clusvcadm -s" has stopped starts again when a node joins.
+    [isRunning(service), "disable", { verb: "Stop", inputs: REASON, warning: STOP_LASTS }],
+    [!isRunning(service) && service.state_name !== "disabled", "disable",
       { inputs: REASON, warning: service.state_name === "failed" ? AFTER_FAILURE : undefined }],
   ];
   return offers.filter(([offered]) => offered).map(([, action, more], i) => actionButton(
@@ -100,13 +102,14 @@ export function servicePanel(state, service) {
       h("p.dim", null, reasonOf(service))),
     service.remedy && notice("warn", "To go on: ", h("code", null, service.remedy),
       service.state_name === "failed" && h("small", null, AFTER_FAILURE),
-      service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off."),
-      problem && h("div.buttons", null, remedyButtons(state, { ...problem, remedy: service.remedy }))),
+      service.actions?.[0]?.verb === "confirm-off" && h("small", null, "Only if you know that the machine is off."),
+      problem && h("div.buttons", null,
+        remedyButtons(state, { ...problem, remedy: service.remedy, actions: service.actions || problem.actions }))),
     h("div.buttons", null, actions(service, why.data?.nodes || []),
       formButton("Edit", link("edit", service.replica?.of || service.instance?.of || service.name))),
-    copies(state, service),
-    section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
-    section("Resources", resourceStates(`resources?name=${name}`, stamp)),
+    h("div.abreast", null, copies(state, service),
+      section("Resources", resourceStates(`resources?name=${name}`, stamp)),
+      section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList))),
     section("Availability", loaded(query(`availability?name=${name}`, stamp), figures), spanChoice(), serviceTrends(state, service.name)),
     section("Past moves", loaded(query(`history?name=${name}`, stamp), pastMoves)));
 }

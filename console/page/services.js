@@ -48,7 +48,7 @@ export function view(state, name) {
       "rgmanager starts, stops and checks nothing, so the states below may be old."),
     actionButton({ verb: "End maintenance", subject: "of all services", request: { action: "maintenance-off" } }, { role: "admin" }))),
     name && !chosen && notice("warn", `There is no service ${shortName(name)}.`),
-    h("div.split", null,
+    h("div.split.roomy", null,
       shown.length ? table(["Name", "State", "Node", "Since", "Reason"], shown.map((service) => ({
         key: service.name, current: service === chosen,
         cells: [h("a.name", { href: link("services", service.name) }, shortName(service.name)), badge(serviceStatus(service)),

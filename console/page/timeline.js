@@ -23,8 +23,9 @@ const SAME_EVENT_S = 3;
 /** @type {Record<string, [Tone, string]>} */
 const FENCING = {
   victim: ["bad", "NODE must be fenced"], failed: ["bad", "The fencing of NODE failed"], fenced: ["warn", "NODE was fenced"],
-  "fell back": ["warn", "The next fence method of NODE was tried"], returned: ["ok", "NODE returned"], "stays off": ["warn", "NODE stays off"],
+  "fell back": ["warn", "The next fence method of NODE was tried"], "stays off": ["warn", "NODE stays off"],
   expelled: ["warn", "NODE was expelled"], alarm: ["bad", "NODE outlived its fencing"], unseen: ["off", "A starting node waited for NODE"],
+  joined: ["ok", "NODE joined the cluster"], back: ["ok", "NODE is back"], left: ["off", "NODE left the cluster"],
 };
 
 /** @param {Move} move @returns {Entry} */
@@ -36,15 +37,37 @@ function moveEntry(move) {
   const title = failure ? `${shortName(move.service)} ${what}${failure.node ? ` on ${failure.node}` : ""}` : moveTitle(move);
   return { time: move.time, kind: "services", key: `${move.service} ${move.from} ${first?.stage}`, move,
     tone: move.state === "failed" && "bad" || forced && "warn" || move.state === "started" && "ok" || "off",
-    title: title + (move.state === "started" ? ` in ${duration(moveTime(move))}` : ""), cause: (failure || first)?.why || "" };
+    title: title + (move.state === "started" ? ` in ${duration(moveTime(move))}` : ""),
+    cause: !failure && first?.stage === "lost" ? `${move.from} was lost` : (failure || first)?.why || "" };
 }
 
-/** @param {{t: number, node: string, event: string, why: string}} row @returns {Entry} */
-function fenceEntry({ t, node, event, why }) {
-  // A node that boots lists the others as victims until it has found them.
-  const [tone, title] = FENCING[event === "victim" && why.startsWith("not seen when") ? "unseen" : event] || ["warn", `NODE: ${event}`];
-  return { time: t, kind: "fencing", key: `${node} ${event}`, tone, title: title.replace("NODE", node), cause: why };
+/** @typedef {{t: number, node: string, event: string, why: string, details: string}} Row */
+
+/** @param {Row} row */
+const isUnseen = ({ event, details }) => event === "victim" && /\breason=(startup|absent)\b/.test(details);
+
+/**
+ * A node that boots lists the others as victims until it has found them. That counts only if a fencing follows.
+ * @param {Row} row @param {number} i @param {Row[]} rows of one node's record @returns {Entry[]}
+ */
+function fenceEntries(row, i, rows) {
+  const { t, node, why } = row;
+  const next = rows.slice(i + 1).find((other) => other.node === node);
+  const before = rows.slice(0, i).filter((other) => other.node === node && t - other.t > 0.1).pop();
+  const joins = ["joined", "returned"].includes(row.event);
+  const event = joins ? "joined" : row.event;
+  if (isUnseen(row) && !["fenced", "failed", "fell back"].includes(next?.event || "")) return [];
+  if (row.event === "returned" && before && isUnseen(before)) return [];
+  const shown = isUnseen(row) && "unseen" || joins && before && !isUnseen(before) && "back" || event;
+  const [tone, title] = FENCING[shown] || ["warn", `NODE: ${event}`];
+  return [{ time: t, kind: "fencing", key: `${node} ${event}`, tone, title: title.replace("NODE", node), cause: why }];
 }
+
+/**
+ * A node that is cut off takes the services of the others for lost, although they run on.
+ * @param {Move} move
+ */
+const hasHappened = ({ stages }) => stages.length > 1 || stages[0]?.stage !== "lost";
 
 /**
  * Lists once what several nodes have seen. A node that crashed during a move knows only its beginning.
@@ -54,7 +77,7 @@ function clusterEntries(answers) {
   /** @type {Map<string, {entry: Entry, nodes: string[]}[]>} */
   const byKey = new Map();
   for (const { node, data } of answers) {
-    for (const entry of [...data.fencing.map(fenceEntry), ...data.moves.map(moveEntry)]) {
+    for (const entry of [...data.fencing.flatMap(fenceEntries), ...data.moves.filter(hasHappened).map(moveEntry)]) {
       const known = byKey.get(entry.key) || [];
       const same = known.find((other) => Math.abs(other.entry.time - entry.time) <= (other.nodes.includes(node) ? 0.1 : SAME_EVENT_S));
       if (!same) byKey.set(entry.key, [...known, { entry, nodes: [node] }]);
@@ -97,7 +120,7 @@ function userEntries({ node, data }) {
  */
 function placeOf({ time, move }, fencings) {
   if (!move) return time;
-  const end = time + moveTime(move) / 1000;
+  const end = time + (moveTime(move) - (move.silent_ms || 0)) / 1000;
   const fenced = fencings.find((other) => other.key === `${move.from} fenced` && other.time > end && other.time < end + 1);
   return Math.floor(fenced?.time || end) + 0.999;
 }

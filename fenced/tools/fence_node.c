@@ -33,6 +33,7 @@ struct fence_node {
 	const char *word; /* fence, unfence, status */
 	const char *node;
 	unsigned verbose;
+	bool brief;
 	bool tell; /* fenced */
 	long wait_s; /* for quorum */
 	bool force; /* unfence without it; fence out of turn */
@@ -68,6 +69,11 @@ static void say(const struct fence_node *f, unsigned method, const struct fence_
 	syslog(ok ? LOG_INFO : LOG_ERR,
 		"%s %s dev %u.%u agent %s result: %s", f->word, f->node, method, s ? s->number : 0,
 		s && s->agent ? s->agent : "none", fence_error_text(e));
+	if (f->brief) {
+		if (!ok)
+			fprintf(stderr, "%s\n", s ? f->local.reason : fence_error_text(e));
+		return;
+	}
 	if (loud)
 		fprintf(stderr, "%s %s dev %u.%u agent %s result: %s\n", f->word, f->node, method, s ? s->number : 0,
 			s && s->agent ? s->agent : "none", fence_error_text(e));
@@ -380,6 +386,7 @@ static const struct option longopts[] = {
 	{ "unfence", no_argument, NULL, 'U' },
 	{ "status", no_argument, NULL, 'S' },
 	{ "verbose", no_argument, NULL, 'v' },
+	{ "brief", no_argument, NULL, 'B' },
 	{ "external", required_argument, NULL, 'e' },
 	{ "method", required_argument, NULL, 'm' },
 	{ "wait", required_argument, NULL, 'w' },
@@ -397,6 +404,7 @@ static void usage(void)
 	       "  -S, --status       ask all devices for the power state\n"
 	       "  -m, --method N     only the N-th method, from 1\n"
 	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
+	       "      --brief        -S: of a device that fails, print only its reason\n"
 	       "  -e, --external N   0: do not tell the fence domain (1)\n"
 	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
 	       "      --force        in a pair: fence out of turn; -U: unfence without quorum\n"
@@ -481,6 +489,9 @@ int main(int argc, char **argv)
 			f.kind = FENCE_PLAN_STATUS;
 			f.word = "status";
 			break;
+		case 'B':
+			f.brief = true;
+			break;
 		case 'v':
 			f.verbose++;
 			break;
@@ -527,7 +538,7 @@ int main(int argc, char **argv)
 	}
 	clu_args_one_of("US");
 	if (f.kind == FENCE_PLAN_STATUS)
-		clu_args_only(f.word, "Svem");
+		clu_args_only(f.word, "SvemB");
 	else
 		clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : "vemF");
 	openlog("fence_node", LOG_PID, LOG_DAEMON);

@@ -179,9 +179,9 @@ static bool keeps_former_definition(const struct rg_svc *s)
 	return differs;
 }
 
-static void add_wait(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
+static void add_wait(struct rg *rg, const struct rg_svc *s, struct rg_effect *e)
 {
-	struct clu_buf wait = CLU_BUF_INIT;
+	struct clu_buf *why = &e->why, wait = CLU_BUF_INIT;
 	struct clu_remedy remedy = { 0 };
 	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
 
@@ -194,6 +194,7 @@ static void add_wait(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
 	if (wait.len)
 		clu_buf_printf(why, "%s waits for %s", why->len ? "; it then" : "it", wait.data);
 	clu_buf_free(&wait);
+	e->needs_primary = remedy.verb == CLU_DO_PROMOTE;
 	clu_buf_free(&remedy.text);
 }
 
@@ -240,7 +241,7 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 		e->stays_frozen = s && (s->flags & RG_FLAG_FROZEN || rg_frozen_dependent(&rg->cluster, s));
 		note_pool(e, s);
 		if (s && e->kind != RG_EFFECT_NONE && (!e->to || e->kind == RG_EFFECT_WAITS))
-			add_wait(rg, s, &e->why);
+			add_wait(rg, s, e);
 		if (e->why.error || e->stops.error || e->starts.error || e->reconfigures.error)
 			r->error = -ENOMEM;
 	}

@@ -32,6 +32,7 @@ struct rg_effect {
 	struct clu_buf why;
 	struct clu_buf stops, starts, reconfigures; /* resources of a running service, with ", " between */
 	bool stays_frozen; /* it, or a service that needs it */
+	bool needs_primary; /* it waits for an operator to name one */
 	bool varies; /* the effect depends on which agent ends first */
 	struct rg_ids stranded_by; /* it could survive the loss of any node before, and would not survive that of these */
 	/* private */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "clu_finding.h"
 #include "clu_table.h"
 #include "rg_core.h"
 
@@ -30,6 +31,21 @@ bool clustat_shown(const char *only, const char *name)
 bool clustat_service_shown(const struct clustat_report *r, const struct clustat_service *s)
 {
 	return clustat_shown(r->only_service, s->name) || (s->instance_of && clustat_shown(r->only_service, s->instance_of));
+}
+
+/* COMPAT: the rgmanager of release 1.0.0 runs on after an upgrade of the package, and sends only the command line. */
+enum clu_verb clustat_verb(const struct clustat_service *s)
+{
+	static const char *const commands[CLU_NVERBS] = {
+		[CLU_DO_UNFREEZE] = "clusvcadm -U ",
+		[CLU_DO_FENCE] = "fence_node ",
+		[CLU_DO_CONFIRM_OFF] = "fence_ack_manual ",
+	};
+
+	for (enum clu_verb verb = 0; verb < CLU_NVERBS && !s->verb; verb++)
+		if (commands[verb] && !strncmp(s->remedy, commands[verb], strlen(commands[verb])))
+			return verb;
+	return s->verb;
 }
 
 static json_t *json_nodes(const struct clustat_report *r)
@@ -85,13 +101,19 @@ static json_t *json_service(const struct clustat_report *r, const struct clustat
 		"replica", s->replica.of ? json_replica(&s->replica) : NULL);
 }
 
+static json_t *with_actions(json_t *j, const struct clustat_service *s)
+{
+	clu_finding_action(j, s->verb, s->arguments[0], s->arguments[1]);
+	return j;
+}
+
 static json_t *json_services(const struct clustat_report *r)
 {
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < r->n_services; i++)
 		if (clustat_service_shown(r, &r->services[i]))
-			json_array_append_new(list, json_service(r, &r->services[i]));
+			json_array_append_new(list, with_actions(json_service(r, &r->services[i]), &r->services[i]));
 	return list;
 }
 

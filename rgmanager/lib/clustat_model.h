@@ -8,6 +8,8 @@
 #include <stdint.h>
 #include <time.h>
 
+#include "clu_remedy.h"
+
 #define CLUSTAT_MAX_NODES 128
 
 struct clustat_node {
@@ -31,6 +33,8 @@ struct clustat_service {
 	uint32_t state, owner, last_owner, restarts, flags;
 	time_t transition;
 	const char *why, *wait, *remedy; /* "" when there is nothing to say */
+	enum clu_verb verb; /* of the remedy's first step, and its arguments */
+	const char *arguments[2];
 	const char *decision; /* who disabled or froze it, when and why; NULL: no reason was given */
 	const char *instance_of; /* the service of which it is an instance; NULL: it is none */
 	uint32_t instance_node, instances;
@@ -68,6 +72,8 @@ const char *clustat_node_name(const struct clustat_report *r, uint32_t id);
 bool clustat_shown(const char *only, const char *name);
 /* The same for a service. The name of a service selects all its instances. */
 bool clustat_service_shown(const struct clustat_report *r, const struct clustat_service *s);
+/* s->verb, also from an rgmanager that sends none. */
+enum clu_verb clustat_verb(const struct clustat_service *s);
 /* "cluster" of conf/hawser.schema.json. A new reference, NULL when out of memory. */
 json_t *clustat_json(const struct clustat_report *r);
 

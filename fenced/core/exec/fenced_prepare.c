@@ -97,6 +97,7 @@ static void take_sign(struct fdom *d, const struct clu_device *sign)
 
 void fdom_on_silent(struct fdom *d, const struct clu_device *sign)
 {
+	d->local.last_token_ms = sign->id;
 	take_sign(d, sign);
 	for (struct fdom_prepared *p = d->exec->prepared; p < d->exec->prepared + d->exec->n_prepared; p++)
 		if (!is_silent(d, p->nodeid) && p->until_ms != CLU_NEVER && p->until_ms > d->now_ms + LINGER_MS)

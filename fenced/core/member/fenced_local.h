@@ -283,6 +283,7 @@ struct fdom_local {
 	uint64_t ignored; /* messages and requests that meant nothing in their state */
 	uint32_t silent[CLU_MAX_NODES]; /* a suspicion, never a reason to fence */
 	unsigned n_silent;
+	uint64_t last_token_ms; /* before they fell silent */
 	Hawser__FencedCheck *check_report; /* the summary of all members' checks; NULL: none yet */
 	struct fdom_ring ring;
 	struct fdom_absent absent;

@@ -146,6 +146,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 		last = next;
 	}
 	w->n.silent = (uint32_t *)d->local.silent;
+	w->n.token_ms = d->local.last_token_ms;
 	w->n.n_silent = d->local.n_silent;
 	w->n.joined = fdom_is_member(d);
 	w->n.master = d->domain.master;

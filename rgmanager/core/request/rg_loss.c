@@ -108,6 +108,8 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 			clu_buf_str(&f->why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
 		else if (!has_member(&c->cluster))
 			clu_buf_str(&f->why, "no other node runs rgmanager");
+		else if (was->policy && was->policy->recovery != RG_MANUAL && rg_ends_with_node(&rg->cluster, was, lost))
+			clu_buf_str(&f->why, "it may run on no other node");
 		else if (rg_svc_waits(c, s, &wait, &remedy))
 			clu_buf_printf(&f->why, "it would wait for %s", clu_buf_text(&wait));
 		else

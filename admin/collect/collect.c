@@ -12,6 +12,7 @@
 #include "clustat_read.h"
 #include "cman_call.h"
 #include "cman_in_force.h"
+#include "cman_links.h"
 #include "cman_print.h"
 #include "fence_tool_ls.h"
 #include "problems_parts.h"
@@ -83,6 +84,26 @@ static json_t *read_outlook(struct collector *c)
 static json_t *read_outsiders(struct collector *c)
 {
 	return status_outsiders(c->info);
+}
+
+/* Those between two other members; a console asks each of them instead. */
+static json_t *read_far_links(struct collector *c)
+{
+	const struct cman_member *own = cman_info_own(c->info);
+	struct cman_links_down down;
+	json_t *all = json_array();
+
+	cman_links_ask_down(c->info, &down);
+	for (const struct cman_link_down *l = down.of; own && l < down.of + down.n; l++)
+		if (l->from != own->nodeid && l->to != own->nodeid)
+			json_array_append_new(all,
+				json_pack("{s:i, s:i, s:i}", "from", (int)l->from, "nodeid", (int)l->to, "link", (int)l->number));
+	return all;
+}
+
+static bool may_have_far_links(struct collector *c)
+{
+	return c->effort != COLLECT_QUICK && c->info->n_members > 2;
 }
 
 static json_t *read_links(struct collector *c)
@@ -158,6 +179,7 @@ static const struct part {
 	{ "outlook", .read = read_outlook, .is_needed = has_services },
 	{ "outsiders", .read = read_outsiders, .for_root = true, .is_needed = may_have_outsiders },
 	{ "links", .read = read_links, .for_root = true },
+	{ "far_links", .read = read_far_links, .for_root = true, .is_needed = may_have_far_links },
 	{ "locks", .argv = { "dlm_tool", "ls", "--json" }, .daemon = "dlmd" },
 	{ "exports", .argv = { "gnbd_export", "--json" }, .daemon = "gnbd_serv" },
 	{ "imports", .read = read_imports },

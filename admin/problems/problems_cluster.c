@@ -69,25 +69,35 @@ static bool has_link_up(const json_t *links, const json_t *nodeid)
 	return false;
 }
 
+static void link_down(struct problems *p, const json_t *link, const char *from, const char *to)
+{
+	char number[24];
+	json_t *f;
+
+	snprintf(number, sizeof(number), "%lld", (long long)number_of(link, "link"));
+	f = problem_add(p, PROBLEM_WARNING, "link-down", ABOUT("node", to, "link", number), "Link %s from %s to %s is down",
+		number, from, to);
+	problem_cause(f, "the nodes still reach each other by another link");
+	problem_remedy(f, "check the cables and the switch; corosync-cfgtool -s shows the addresses");
+}
+
+/* Other members' links to it are shown while this node's are sound: one dead cable is one problem. */
 static void links(struct problems *p, const json_t *member)
 {
-	const json_t *all = GET(p->state, "links"), *link;
-	const char *name = text_of(member, "name");
-	char number[24];
+	const json_t *all = GET(p->state, "links"), *id = GET(member, "id"), *link, *from;
+	bool sound = true;
 
 	EACH(link, all) {
-		json_t *f;
-
-		if (!json_equal(GET(link, "nodeid"), GET(member, "id")) || is_set(link, "up") ||
-			!has_link_up(all, GET(member, "id")))
+		if (is_set(link, "up") || !has_link_up(all, GET(link, "nodeid")))
 			continue;
-		snprintf(number, sizeof(number), "%lld", (long long)number_of(link, "link"));
-		f = problem_add(p, PROBLEM_WARNING, "link-down", ABOUT("node", name, "link", number),
-			"Link %s from %s to %s is down",
-			number, p->node, name);
-		problem_cause(f, "the nodes still reach each other by another link");
-		problem_remedy(f, "check the cables and the switch; corosync-cfgtool -s shows the addresses");
+		sound = false;
+		if (json_equal(GET(link, "nodeid"), id))
+			link_down(p, link, p->node, text_of(member, "name"));
 	}
+	EACH(link, sound ? GET(p->state, "far_links") : NULL)
+		EACH(from, GET(p->state, "members"))
+			if (json_equal(GET(link, "nodeid"), id) && json_equal(GET(link, "from"), GET(from, "id")))
+				link_down(p, link, text_of(from, "name"), text_of(member, "name"));
 }
 
 static void unsent_edit(struct problems *p, const json_t *member)

@@ -98,6 +98,15 @@ def end_cmand(node):
     assert node.kill("hawser-keeper") == 1 and node.kill("cmand") == 1
 
 
+def test_a_dead_link_between_two_others_is_shown_and_keeps_its_spare(nodes):
+    n1, n2, n3 = nodes[:3]
+    n2.run("ip", "route", "add", "blackhole", n3.address(), check=True)
+    wait_for(lambda: "Link 0 from n3 to n2 is down" in n1.run("clustat", "--problems", timeout=30).out, "the problem",
+             timeout=60, every=1)
+    done = update(n1, conf(3, 2, altnames=False))
+    assert done.code and "no link can be removed while link 0" in done.err, done
+
+
 def test_add_and_remove_a_node_live(nodes):
     n1, n2, _, n4 = nodes
     before = {n: (pid(n, "corosync"), status(n)["ring"]) for n in nodes[:3]}

@@ -95,8 +95,8 @@ def test_two_rooms_fail_over_by_their_watchdogs(guests, tmp_path, event):
     site = Site(guests(25, 26, devices=["i6300esb"], load=["i6300esb"]), tmp_path, 10000,
                 device='<fencedevice name="d" agent="fence_watchdog" timeout="10"/>',
                 more='<qdevice host="%s" tls="off"/>' % arbiter.address)
-    site.join(site.nodes, "until fence_tool ls | grep -q 'watchdog *armed' && "
-              "cman_tool status | grep -qx 'Total votes: 3'; do sleep 2; done; rgmanager")
+    site.join(site.nodes, "until grep -q new=armed /var/log/cluster/fenced.log; do sleep 2; done; rgmanager")
+    site.sh(arbiter, "until [ $(corosync-qnetd-tool -l | grep -c 'Vote:.*(ACK)') = 2 ]; do sleep 2; done")
     site.wait(site.starts, "the service")
     owner, = site.starts()
     if event == "dark":

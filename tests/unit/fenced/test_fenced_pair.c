@@ -302,6 +302,42 @@ static void tell_networks(uint32_t id, const struct fdom_networks *all)
 	fw_event(&w, id, &ev);
 }
 
+/* n1 misses the token each second for a minute, and n2's BMC says "on". Returns how often that was asked. */
+static unsigned inquiries(const char *daemon, bool proven, bool can_force)
+{
+	struct fdom_totem totem = { .done = can_force, .n_peers = 1, .peers = { { .nodeid = 2 } } };
+	struct fdom_overdue overdue = { .times = { 3000, 3600, 561, 50 } };
+	struct clu_event ev = { .type = CLU_EV_DEVICE };
+	unsigned asked;
+
+	init_with_bmcs("", daemon);
+	w.opt.no_scheduled_check = true;
+	w.opt.devices_are_proven = proven;
+	w.agent = FW_OK;
+	fw_all_join(&w);
+	for (unsigned i = 0; i < 60; i++) {
+		overdue.token_at_ms = w.now_ms;
+		ev.u.device = (struct clu_device){ .what = FDOM_DEVICE_OVERDUE, .data = &overdue, .len = sizeof(overdue) };
+		fw_event(&w, 1, &ev);
+		totem.id = w.n[1].d->exec->early.round;
+		ev.u.device = (struct clu_device){ .what = FDOM_DEVICE_TOTEM, .data = &totem, .len = sizeof(totem) };
+		fw_event(&w, 1, &ev);
+		fw_advance(&w, 1000);
+	}
+	assert_int_equal(w.n[2].n_child, 0);
+	asked = w.n[1].n_child;
+	fw_done(&w);
+	return asked;
+}
+
+static void test_devices_are_asked_seldom_and_only_where_that_helps(void **state)
+{
+	assert_int_equal(inquiries("", true, true), 7);
+	assert_int_equal(inquiries("", false, true), 0);
+	assert_int_equal(inquiries("", true, false), 0);
+	assert_int_equal(inquiries("early_ring='0'", true, true), 0);
+}
+
 static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
 {
 	static const struct {
@@ -313,8 +349,7 @@ static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
 		{ false, { 1, { { 1, 16, false, false, 24, { 192, 0, 2 } } } } },
 		{ false, { 2, { { 1, 4, false, false, 24, { 192, 0, 2, 7 } }, { 2, 4, true, false, 24, { 192, 0, 2, 8 } } } } },
 		{ true, { 1, { { 1, 16, false, false, 64, { 0x20, 1, 0xd, 0xb8 } } } } },
-		{ false, { 2, { { 1, 16, false, false, 64, { 0x20, 1, 0xd, 0xb8 } },
-			{ 2, 4, true, false, 24, { 192, 0, 2, 8 } } } } },
+		{ false, { 2, { { 1, 16, false, 0, 64, { 0x20, 1, 0xd, 0xb8 } }, { 2, 4, true, 0, 24, { 192, 0, 2, 8 } } } } },
 		{ true, { 1, { { .carrier = false } } } },
 		{ false, { 2, { { .carrier = false }, { .carrier = true } } } },
 	};
@@ -442,6 +477,7 @@ static void test_a_node_starts_alone_if_a_proven_device_says_off(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_devices_are_asked_seldom_and_only_where_that_helps),
 		cmocka_unit_test(test_the_idle_node_fences_first),
 		cmocka_unit_test(test_a_setting_lets_the_busy_node_win),
 		cmocka_unit_test(test_a_delay_in_the_file_decides_unless_both_are_equal),

@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += librgcore.la
 RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/core/defs/rg_catalogue.c rgmanager/core/defs/rg_catalogue.h \
 	rgmanager/core/defs/rg_defs.c rgmanager/core/defs/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
-	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_sharing.c rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
+	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
 	rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
@@ -31,7 +31,10 @@ RGCORE_SOURCES = \
 	rgmanager/core/machine/rg_election.c rgmanager/core/machine/rg_sync_commit.c rgmanager/core/exec/rg_copy_agent.c \
 	rgmanager/core/exec/rg_copy_run.c rgmanager/core/report/rg_sync_file.c \
 	rgmanager/core/member/rg_tally.c rgmanager/core/member/rg_tally.h \
-	rgmanager/core/member/rg_wire.c \
+	rgmanager/core/state/rg_ledger.c rgmanager/core/state/rg_ledger.h rgmanager/core/place/rg_holders.c \
+	rgmanager/core/report/rg_state_file.c \
+	rgmanager/compat/rg_v7.h rgmanager/compat/rg_v7_identity.c rgmanager/compat/rg_v7_ledger.c \
+	rgmanager/compat/rg_v7_left.c rgmanager/compat/rg_v7_wire.c \
 	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
 	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \
 	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
@@ -54,7 +57,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_rename.c rgmanager/core/defs/rg_rename.h rgmanager/core/machine/rg_renamed.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
-	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
+	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_ledger_file.c rgmanager/core/report/rg_quorum_report.c \
 	rgmanager/core/report/rg_fitness.c \
 	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
 	rgmanager/core/report/rg_track.h rgmanager/core/report/rg_track.c rgmanager/core/defs/rg_router_report.h \
@@ -70,13 +73,15 @@ RGCORE_SOURCES = \
 	rgmanager/core/rg_duties.c rgmanager/core/rg_duties.h \
 	rgmanager/core/rg_core.c rgmanager/core/rg_core.h
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
+RG_COMPAT_CPPFLAGS = -I$(srcdir)/rgmanager/compat
+librgcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(RG_COMPAT_CPPFLAGS)
 librgcore_la_LIBADD = libclucore.la
 
 RG_WORLD = tests/unit/rgmanager/rg_world.h tests/unit/rgmanager/rg_world.c tests/unit/rgmanager/rg_world_feed.c
 check_PROGRAMS += test_rg_core test_rg_ops test_rg_parts test_rg_shutdown test_rg_left test_rg_quorum test_rg_rules test_rg_slots
 TESTS += test_rg_core test_rg_ops test_rg_parts test_rg_shutdown test_rg_left test_rg_quorum test_rg_rules test_rg_slots
 test_rg_rules_SOURCES = tests/unit/rgmanager/test_rg_rules.c $(RG_WORLD)
-test_rg_rules_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_rules_CFLAGS = $(AM_CFLAGS) $(RG_COMPAT_CPPFLAGS) $(CMOCKA_CFLAGS)
 test_rg_rules_LDADD = librgcore.la $(CMOCKA_LIBS)
 check_PROGRAMS += test_rg_history test_rg_dry test_rg_drain test_rg_event
 TESTS += test_rg_history test_rg_dry test_rg_drain test_rg_event
@@ -218,7 +223,7 @@ test_conf_agree_LDADD = libccsdvalidate.la libcmanplan.la librgcore.la libclubas
 # For bench/services: the core once more, for more services than the product manages.
 EXTRA_PROGRAMS += bench_rg
 bench_rg_SOURCES = bench/rg_events.c $(RGCORE_SOURCES)
-bench_rg_CPPFLAGS = $(AM_CPPFLAGS) -DCLU_MAX_SERVICES=16384
+bench_rg_CPPFLAGS = $(AM_CPPFLAGS) $(RG_COMPAT_CPPFLAGS) -DCLU_MAX_SERVICES=16384
 bench_rg_LDADD = libclucore.la
 
 # For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
@@ -230,13 +235,19 @@ RG_PLANTED_SOURCES = \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \
 	planted/rg_promotable.c planted/rg_sync.c planted/rg_copy_run.c planted/rg_sync_commit.c planted/rg_sync_file.c \
 	planted/rg_election.c \
-	planted/rg_answers.c planted/rg_first_stop.c planted/rg_in_place.c \
+	planted/rg_answers.c planted/rg_first_stop.c planted/rg_in_place.c planted/rg_ledger_file.c planted/rg_holders.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
 CLEANFILES += $(RG_PLANTED_SOURCES)
 EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations
+
+check_PROGRAMS += test_rg_ledger
+TESTS += test_rg_ledger
+test_rg_ledger_SOURCES = tests/unit/rgmanager/test_rg_ledger.c $(RG_WORLD)
+test_rg_ledger_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_ledger_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_edits
 TESTS += test_rg_edits

@@ -10,6 +10,7 @@
 #include "rg_preflight.h"
 #include "rg_request.h"
 #include "rg_track.h"
+#include "rg_v7.h"
 
 struct rg *rg_new(const struct rg_options *opt)
 {
@@ -20,16 +21,13 @@ struct rg *rg_new(const struct rg_options *opt)
 	rg->opt = *opt;
 	rg->next_child = 1;
 	rg->next_ticket = 1;
-	if (opt->left_len)
-		clu_buf_append(&rg->left.text, opt->left, opt->left_len);
-	rg->left.any = rg->left.text.len != 0;
 	if (opt->history_len)
 		clu_buf_append(&rg->record.former, opt->history, opt->history_len);
-	rg->opt.left = rg->opt.history = NULL;
+	rg->opt.ledger = rg->opt.left = rg->opt.history = NULL;
 	rg->opt.decisions = rg->opt.sync = NULL;
-	if (rg_sync_file_init(rg, opt->sync, opt->sync_len) < 0)
+	if (rg_sync_file_init(rg, opt->sync, opt->sync_len) < 0 || rg_ledger_init(rg, opt) < 0)
 		return rg_free(rg);
-	if (rg->left.text.error || rg->record.former.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0)
+	if (rg->record.former.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0 || rg->error)
 		return rg_free(rg);
 	return rg;
 }
@@ -42,10 +40,11 @@ struct rg *rg_free(struct rg *rg)
 	rg_rm_free(rg->cluster.rm);
 	clu_conf_unref(rg->conf);
 	clu_conf_unref(rg->recorded_conf);
-	clu_buf_free(&rg->left.text);
+	clu_buf_free(&rg->ledger.packed);
 	clu_buf_free(&rg->record.former);
 	clu_buf_free(&rg->decisions.copy);
-	clu_buf_free(&rg->decisions.on_disk);
+	for (unsigned id = 0; id < RG_NFILES; id++)
+		clu_buf_free(&rg->files[id].content);
 	free(rg->applied);
 	rg_sync_file_free(rg);
 	rg_tracks_free(rg);
@@ -207,9 +206,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		break;
 	case CLU_EV_STORED:
-		if (!rg_decisions_stored(rg, &ev->u.stored) && !rg_record_stored(rg, &ev->u.stored) &&
-			!rg_sync_file_stored(rg, &ev->u.stored))
-			rg_left_stored(rg, &ev->u.stored);
+		if (!rg_record_stored(rg, &ev->u.stored) && !rg_sync_file_stored(rg, &ev->u.stored))
+			rg_file_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
 		if (rg_tracks_on_device(rg, &ev->u.device))

@@ -14,6 +14,7 @@
  *                    state changes     placement          this node's agents
  *
  * Why a service is active on one node only (S1):
+ * - A start acquires its resources in the ledger (rg_ledger.h), and waits while another node holds one.
  * - A service has one owner in the replicated state. Only the owner starts it.
  * - Nothing starts until every lost node is fenced. A lost node may have received a
  *   message that no survivor has.
@@ -23,7 +24,6 @@
  * - If a service may still run on a node without rgmanager, the other nodes record
  *   that on disk. They report those records before anything starts.
  * - A new group without such records waits for each node on which fenced reports services.
- * - A resource that an update takes from a service is claimed until its node has stopped it.
  *
  * doc/rgmanager.md describes the layers and files.
  */

@@ -64,9 +64,9 @@ static void reset_conf(struct rg *rg)
 	rg->conf_sent = 0;
 }
 
-static void reset_left(struct rg *rg)
+static void reset_ledger(struct rg *rg)
 {
-	rg->left.said = false;
+	rg->ledger.said = false;
 }
 
 static void reset_quorum(struct rg *rg)
@@ -129,7 +129,8 @@ static const struct duty {
 	{ rg_record_act, rg_record_deadline, NULL },
 	/* Reports that the group needs before this node is ready. */
 	{ rg_say_conf, rg_conf_deadline, reset_conf },
-	{ rg_left_act, rg_left_deadline, reset_left },
+	{ rg_ledger_act, NULL, reset_ledger },
+	{ rg_files_act, rg_files_deadline, NULL },
 	{ rg_say_quorum, NULL, reset_quorum },
 	{ rg_say_fenced, NULL, reset_fenced },
 	{ rg_tracks_act, rg_tracks_deadline, NULL },

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "clu_mix.h"
+#include "rg_v7.h"
 
 #define START_MS 1000000u
 #define IDLE_MS 150u /* longer than a start waits for a shared disk, shorter than any check's interval */
@@ -242,7 +243,7 @@ static void seed_service(struct rg *rg, struct rg_svc *s)
 
 	s->init_wait.n = 0;
 	l->inited = true;
-	l->stop_failed = !owns && s->state == RG_FAILED && rg_ids_has(&s->left_at, rg->self);
+	l->stop_failed = !owns && s->state == RG_FAILED && rg_ledger_has(s, rg->self, RG_UNATTENDED);
 	l->active = l->stop_failed || (owns && s->state != RG_STARTING);
 	rg_text_set(rg, &l->lack_said, l->lack);
 	for (struct rg_inst *i = l->tree; i && l->active; i = rg_inst_walk(l->tree, i)) {
@@ -259,7 +260,7 @@ static void seed_member(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg->cluster.nodes[i].present)
 			rg_ids_add(&rg->up, rg->cluster.nodes[i].nodeid);
-	rg->admitted = rg->quorum_known = rg->init_done = rg->saw_work = rg->left.said = true;
+	rg->admitted = rg->quorum_known = rg->init_done = rg->saw_work = rg->ledger.said = true;
 	rg->local_quorate = rg->said_quorate = rg->cluster.quorate && me->quorum != 1;
 	rg->said_quorum_view = me->quorum ? rg->cluster.view_no + 1 : 0;
 	rg->ready_sent = me->ready;

@@ -33,7 +33,8 @@ static struct rg_addresses *addresses;
 static struct rg_procs *procs;
 static struct rg_standby *standby;
 static struct rg_track_inputs *track_inputs;
-static struct clu_buf left_path, left, decisions_path, decisions, history_path, history, fault, cgroup_root;
+static struct clu_buf ledger_path, ledger, left_path, left;
+static struct clu_buf decisions_path, decisions, history_path, history, fault, cgroup_root;
 static struct clu_buf sync_path, sync_records;
 
 static int set_no_init_stop(void *ctx, const char *value)
@@ -98,6 +99,19 @@ static int read_state(const struct state_file *f, struct clu_buf *path, struct c
 		cause = "it is damaged";
 	clu_buf_printf(&fault, "%s: cannot be read: %s. %s", clu_buf_text(path), cause, f->advice);
 	*why = clu_buf_text(&fault);
+	return r;
+}
+
+static int read_ledger(const char **why)
+{
+	static const struct state_file file = { RG_LEDGER_FILE, RG_LEDGER_MAX, rg_ledger_check,
+		"It says which resources may be active on other nodes though no rgmanager looks after them there: see that none "
+		"is, then remove the file" };
+	int r = read_state(&file, &ledger_path, &ledger, why);
+
+	options.ledger_path = ledger_path.data;
+	options.ledger = ledger.data;
+	options.ledger_len = ledger.len;
 	return r;
 }
 
@@ -209,7 +223,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
-	if (read_left(why) < 0 || read_decisions(why) < 0 || read_sync_records(why) < 0)
+	if (read_ledger(why) < 0 || read_left(why) < 0 || read_decisions(why) < 0 || read_sync_records(why) < 0)
 		return NULL;
 	read_history();
 	agents = rg_agents_new(agent_path);
@@ -359,6 +373,8 @@ int main(int argc, char **argv)
 	clu_child_vfork_below(clu_path(CLU_PATH_LIBEXEC));
 	options.after_earlier_release = rg_definitions_dir_is_incomplete();
 	r = clu_shell_main(&daemon_desc, argc, argv);
+	clu_buf_free(&ledger_path);
+	clu_buf_free(&ledger);
 	clu_buf_free(&left_path);
 	clu_buf_free(&left);
 	clu_buf_free(&decisions_path);

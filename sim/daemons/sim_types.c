@@ -224,6 +224,7 @@ static const struct sim_daemon_type fenced_type = { &fdom_ops, fenced_new, fence
 
 /* ---- rgmanager ---- */
 
+#define LEDGER_PATH "/var/lib/hawser/" RG_LEDGER_FILE
 #define LEFT_PATH "/var/lib/hawser/" RG_LEFT_FILE
 #define DECISIONS_PATH "/var/lib/hawser/" RG_DECISIONS_FILE
 
@@ -243,6 +244,9 @@ static void *rgm_new(void *world, unsigned node)
 	opt.preflight = w->preflight ? SIM_PREFLIGHT : NULL;
 	opt.libexec = "/usr/libexec/hawser";
 	sim_definitions_open(&w->node[node], &opt);
+	opt.ledger_path = LEDGER_PATH;
+	sim_disk_settle(w, node, LEDGER_PATH);
+	opt.ledger = sim_file_get(w, node, LEDGER_PATH, &opt.ledger_len);
 	sim_disk_settle(w, node, LEFT_PATH);
 	opt.left = sim_file_get(w, node, LEFT_PATH, &opt.left_len);
 	if (opt.left && rg_left_check(opt.left, opt.left_len) < 0)

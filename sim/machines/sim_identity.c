@@ -6,23 +6,47 @@
 #include "rg_tree.h"
 
 #define NOT_ON "not-on-"
+#define BY_UUID "/dev/disk/by-uuid/"
+
+/* The machines have their own table: the product's is what is being checked. */
+static const struct spelling {
+	const char *type, *is, *attr;
+} spellings[] = {
+	{ "fs", "fs", "device" },
+	{ "clusterfs", "fs", "device" },
+	{ "Filesystem", "fs", "device" },
+	{ "ip", "ip", "address" },
+	{ "IPaddr", "ip", "ip" },
+	{ "IPaddr2", "ip", "ip" },
+	{ "script", "script", "file" },
+	{ NULL, "?", NULL },
+};
+
+static const struct spelling *spelling_of(const char *type)
+{
+	const struct spelling *s = spellings;
+
+	while (s->type && strcmp(s->type, type) != 0)
+		s++;
+	return s;
+}
 
 const char *sim_identity_attr(const char *type)
 {
-	if (!strcmp(type, "fs"))
-		return "device";
-	if (!strcmp(type, "ip"))
-		return "address";
-	return strcmp(type, "script") ? NULL : "file";
+	return spelling_of(type)->attr;
 }
 
 /* The length of its prefix makes no other address. */
 void sim_identity_name(const char *type, const char *value, char ret[SIM_RESOURCE_NAME_MAX])
 {
+	const char *is = spelling_of(type)->is;
+
 	if (!strncmp(value, "UUID=", strlen("UUID=")))
-		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:/dev/%s", type, value + strlen("UUID="));
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:/dev/%s", is, value + strlen("UUID="));
+	else if (!strncmp(value, BY_UUID, strlen(BY_UUID)))
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:/dev/%s", is, value + strlen(BY_UUID));
 	else
-		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.*s", type, (int)strcspn(value, strcmp(type, "ip") ? "" : "/"), value);
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.*s", is, (int)strcspn(value, strcmp(is, "ip") ? "" : "/"), value);
 }
 
 void sim_resource_name(const struct sim_world *w, const char *type, sim_param_fn *param, const void *ctx,

@@ -50,7 +50,7 @@ static const char *const metadata[] = {
 
 	"<resource-agent name=\"clusterfs\"><parameters><parameter name=\"name\" primary=\"1\"/>"
 	"<parameter name=\"mountpoint\" inherit=\"mountpoint\"/>" SERVICE
-	"<parameter name=\"id\" unique=\"1\" required=\"1\"/></parameters>"
+	"<parameter name=\"device\"/><parameter name=\"id\" unique=\"1\" required=\"1\"/></parameters>"
 	"<actions><action name=\"start\" timeout=\"20\"/><action name=\"stop\" timeout=\"20\"/>"
 	"<action name=\"status\" interval=\"60s\" timeout=\"10\"/></actions></resource-agent>",
 
@@ -77,13 +77,45 @@ static const char *const metadata[] = {
 
 #define N_METADATA (sizeof(metadata) / sizeof(metadata[0]))
 
-static struct rg_meta *parsed[N_METADATA];
+#define PLAIN(name, parameters)                                                                                   \
+	{ "ocf:heartbeat:" name, "/sim/heartbeat/" name,                                                          \
+		"<resource-agent name='" name "'><parameters>" parameters "</parameters><actions>" VALIDATE       \
+		"<action name='start' timeout='20'/><action name='stop' timeout='20'/>"                           \
+		"<action name='monitor' interval='40s' timeout='10'/></actions></resource-agent>" }
+
+/* Other spellings of a disk and of an address, for <ocf>. */
+static const struct {
+	const char *type, *path, *metadata;
+} plain[] = {
+	PLAIN("Filesystem", "<parameter name='device' required='1'/>"),
+	PLAIN("IPaddr", "<parameter name='ip' required='1'/>"),
+	PLAIN("IPaddr2", "<parameter name='ip' required='1'/>"),
+};
+
+#define N_PLAIN (sizeof(plain) / sizeof(plain[0]))
+
+static struct rg_meta *parsed[N_METADATA + N_PLAIN];
+
+static const struct rg_meta *plain_meta(unsigned i)
+{
+	struct rg_meta **m = &parsed[N_METADATA + i];
+	struct clu_buf errs = CLU_BUF_INIT;
+
+	if (!*m && (rg_meta_parse(plain[i].metadata, strlen(plain[i].metadata), plain[i].path, m, &errs) < 0 ||
+			   rg_meta_as_element(*m) < 0))
+		abort();
+	clu_buf_free(&errs);
+	return *m;
+}
 
 const struct rg_meta *sim_meta_lookup(void *ctx, const char *type, const char **why)
 {
 	const uint32_t *nodeid = ctx;
 
 	*why = "has no such agent";
+	for (unsigned i = 0; i < N_PLAIN; i++)
+		if (!strcmp(type, plain[i].type))
+			return plain_meta(i);
 	/* Half of the nodes do not have this one. */
 	if (!strcmp(type, "mystery") && (!nodeid || *nodeid % 2))
 		return NULL;
@@ -102,6 +134,6 @@ const struct rg_meta *sim_meta_lookup(void *ctx, const char *type, const char **
 
 void sim_meta_done(void)
 {
-	for (unsigned i = 0; i < N_METADATA; i++)
+	for (unsigned i = 0; i < N_METADATA + N_PLAIN; i++)
 		parsed[i] = rg_meta_free(parsed[i]);
 }

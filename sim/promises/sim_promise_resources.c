@@ -80,7 +80,7 @@ bool sim_is_managed(struct sim_world *w, unsigned node, const char *resource)
 		const struct rg_svc *s = rg->cluster.svcs[k];
 		struct rg_inst *tree;
 
-		if (s->owner != rg->self && !(s->flags & RG_FLAG_FROZEN) && !rg_ids_has(&s->left_at, rg->self))
+		if (s->owner != rg->self && !(s->flags & RG_FLAG_FROZEN) && !rg_ledger_has(s, rg->self, RG_UNATTENDED))
 			continue;
 		tree = defined_tree(rg, s);
 		found = has_resource(w, tree, resource) ||

@@ -232,7 +232,7 @@ static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
-		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ids_has(&o->left_at, nodeid)) ||
+		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ledger_has(o, nodeid, RG_UNATTENDED)) ||
 			failed_after_start_of(o, s) || must_give_way(c, o, s))
 			continue;
 		if (is_rule_for(&s->policy->apart, o) || (o->policy && is_rule_for(&o->policy->apart, s)))
@@ -280,7 +280,7 @@ static sim_nodes nodes_claimed(const struct sim_world *w, const struct rg *rg, c
 	sim_nodes nodes = 0;
 
 	for (unsigned i = 1; i <= w->n_nodes; i++) {
-		const struct rg_claim *e = rg_claim_against(&rg->cluster, s, w->node[i].nodeid);
+		const struct rg_entry *e = rg_claim_against(&rg->cluster, s, w->node[i].nodeid);
 		const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 		const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
 
@@ -295,17 +295,13 @@ static bool is_identity(void *identity, const struct rg_resource *r)
 	return !strcmp(r->identity, identity);
 }
 
-static bool is_contested_disk(void *unused, const struct rg_resource *r)
-{
-	return r->sharing == RG_CONTESTED && clu_res_device(&r->res);
-}
-
 static bool is_disk_of(void *other_policy, const struct rg_resource *r)
 {
-	return is_contested_disk(NULL, r) && rg_each_resource(other_policy, is_identity, (char *)r->identity);
+	return r->sharing == RG_CONTESTED && clu_res_is_exclusive(&r->res) &&
+	       rg_each_resource(other_policy, is_identity, (char *)r->identity);
 }
 
-/* Where another service has one of its disks, no other node may mount that. */
+/* Where another service has one of its disks or addresses, no other node may start that. */
 static sim_nodes nodes_without_its_disk(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
 {
 	sim_nodes nodes = 0;
@@ -382,8 +378,7 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (w->rm_changed)
 		return;
 	/* Nor where the best node has not all of its agents. */
-	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s) ||
-		rg_each_resource(p, is_contested_disk, NULL))
+	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s))
 		return;
 	/* Nor while a node of the domain lacks the instance that it depends on, or has a foreign copy. */
 	for (unsigned i = 0; i < d->n_nodes; i++)
@@ -393,7 +388,7 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	for (unsigned i = 0; i < d->n_nodes; i++) {
 		unsigned other = sim_node_index(w, d->nodes[i].nodeid);
 
-		if (!d->nodes[i].nodeid || past.failed_on & SIM_BIT(other))
+		if (!d->nodes[i].nodeid || (past.failed_on | nodes_without_its_disk(w, rg, s)) & SIM_BIT(other))
 			continue;
 		if (!me)
 			sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
@@ -418,7 +413,7 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
 	/* Storage stays under a resource that has failed to stop. */
-	if (s && s->state == RG_FAILED && rg_ids_has(&s->left_at, w->node[node].nodeid))
+	if (s && s->state == RG_FAILED && rg_ledger_has(s, w->node[node].nodeid, RG_UNATTENDED))
 		return;
 	if (w->identities && sim_is_managed(w, node, r->name))
 		return;
@@ -507,7 +502,7 @@ void sim_promise_s3_stop_failure(struct sim_world *w, unsigned node, const struc
 	unsigned others = 0;
 
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained && !rg_ids_has(&s->left_at, c->nodes[i].nodeid);
+		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained && !rg_ledger_has(s, c->nodes[i].nodeid, RG_UNATTENDED);
 	if (!s->policy->stop_failure_fences || !(past_of(w, s->policy).failed & SIM_FAILED_STOP))
 		sim_fail(w, "S3: a node is to be fenced for %s, which has no failed stop or no on_stop_failure", s->name);
 	if (c->maintenance || s->decision.disabled.on || !others)

@@ -75,7 +75,7 @@ hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/
 	tests/sim/sim_bugs.h tests/sim/sim_bugs.c tests/sim/rg_bugs.h tests/sim/fenced_bugs.h \
 	tests/sim/dlm_bugs.h tests/sim/clu_planted.h
 nodist_hasim_bugs_SOURCES = $(CORE_PLANTED_SOURCES) $(RG_PLANTED_SOURCES) $(FDOM_PLANTED_SOURCES)
-hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(HASIM_CPPFLAGS) -I$(srcdir)/tests/sim
+hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(RG_COMPAT_CPPFLAGS) $(HASIM_CPPFLAGS) -I$(srcdir)/tests/sim
 hasim_bugs_LDADD = libhasim.a libsim.la
 TESTS += tests/sim/planted.sh
 EXTRA_DIST += tests/sim/planted.sh

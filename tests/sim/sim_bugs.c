@@ -106,6 +106,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_DEPENDENT_ELSEWHERE, "case", "a stop does not wait for a dependent on another node"),
 	BUG(RGM_STALE_ANSWERS, "case", "a planned start does not wait for fresh answers"),
 	BUG(RGM_OUTSIDER_STOPS, "case", "a new service is stopped on a node outside of its domain"),
+	BUG(RGM_LEDGER_IGNORED, "case", "a start does not wait for an entry of the ledger on another node"),
 	BUG(RGM_RESTARTS_ANYWHERE, "case", "the service of a lost node counts as restarting in place"),
 	BUG(RGM_REHEARSAL_STOPS_EARLY, "case", "a rehearsal ends before the services that need a changed one have followed"),
 	BUG(RGM_DEFINITION_FORGOTTEN, "case", "a restarted rgmanager knows its services only by the present cluster.conf"),

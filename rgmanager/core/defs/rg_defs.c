@@ -23,15 +23,16 @@ struct entry {
 struct use {
 	uint32_t hash; /* of the identity's stem */
 	const struct clu_node *node;
+	bool exclusive;
 };
 
 struct rg_defs {
-	struct use *uses; /* by hash */
+	struct use *uses; /* by hash; the exclusive ones first */
 	unsigned n_uses, n_elements;
 	struct entry *list; /* by hash, type, attribute, value, then in the order of reading */
 	unsigned n, cap;
 	const struct clu_node *resources, *defaults;
-	bool nomem;
+	bool repeats, nomem;
 };
 
 uint32_t rg_hash(uint32_t hash, const char *text)
@@ -123,24 +124,25 @@ static bool identity_of(const struct rg_defs *d, const struct clu_node *x, char 
 	return clu_res_identity(&res, ret);
 }
 
-static struct use use_of(const char *identity, const struct clu_node *x)
+static struct use use_of(const char *identity, const struct clu_node *x, bool exclusive)
 {
-	return (struct use){ clu_fnv32(RG_HASH_START, identity, clu_res_identity_stem(identity)), x };
+	return (struct use){ clu_fnv32(RG_HASH_START, identity, clu_res_identity_stem(identity)), x, exclusive };
 }
 
 static int by_hash(const void *x, const void *y)
 {
 	const struct use *a = x, *b = y;
 
-	return (a->hash > b->hash) - (a->hash < b->hash);
+	return a->hash == b->hash ? b->exclusive - a->exclusive : (a->hash > b->hash) - (a->hash < b->hash);
 }
 
 static void collect_uses(struct rg_defs *d, const struct clu_node *x, unsigned depth)
 {
+	const struct clu_res res = rg_defs_resource(d, x);
 	char identity[CLU_RES_IDENTITY_MAX];
 
-	if (identity_of(d, x, identity))
-		d->uses[d->n_uses++] = use_of(identity, x);
+	if (clu_res_identity(&res, identity))
+		d->uses[d->n_uses++] = use_of(identity, x, clu_res_is_exclusive(&res));
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < MAX_DEPTH; c = clu_node_next(c, NULL))
 		if (!rg_lvs_is_part(c))
 			collect_uses(d, c, depth + 1);
@@ -155,12 +157,19 @@ static bool index_uses(struct rg_defs *d, const struct clu_node *rm)
 		if (clu_res_element_has(clu_node_name(c), CLU_RES_TOP))
 			collect_uses(d, c, 0);
 	qsort(d->uses, d->n_uses, sizeof(*d->uses), by_hash);
+	for (unsigned i = 1; i < d->n_uses; i++)
+		d->repeats |= d->uses[i - 1].exclusive && d->uses[i - 1].hash == d->uses[i].hash;
 	return true;
+}
+
+bool rg_defs_has_repeats(const struct rg_defs *d)
+{
+	return d->repeats;
 }
 
 const struct clu_node *rg_defs_next_use(const struct rg_defs *d, const char *identity, unsigned *at)
 {
-	const struct use want = use_of(identity, NULL);
+	const struct use want = use_of(identity, NULL, true);
 	char other[CLU_RES_IDENTITY_MAX];
 
 	if (!*at)

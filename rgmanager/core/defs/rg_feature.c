@@ -3,8 +3,10 @@
 
 static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_ANSWERS] = 8,
+	[RG_F_RESTARTS] = 8,
 	[RG_F_ONLY_COPY] = 8,
 	[RG_F_LOST_ARE_OFF] = 8,
+	[RG_F_LEDGER] = 8,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -8,8 +8,10 @@
 enum rg_feature {
 	/* version 8 */
 	RG_F_ANSWERS, /* each node's answer for a service is replicated, and placement uses it */
+	RG_F_RESTARTS, /* the position of a copy says whether its server restarts */
 	RG_F_ONLY_COPY, /* an enable names the first primary if the other copies are empty */
 	RG_F_LOST_ARE_OFF, /* a primary drops a standby that is off, while its fencing waits for a storage server */
+	RG_F_LEDGER, /* every entry of the ledger bars a start, in every spelling, and placement knows the holders */
 	RG_NFEATURES
 };
 

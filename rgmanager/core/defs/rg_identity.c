@@ -1,144 +1,126 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* COMPAT: identities as protocol 7 knows them. Its members compute the same, so this table never changes. */
 #include "rg_identity.h"
 
-#include <arpa/inet.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "rg_defs.h"
+#include "rg_feature.h"
 #include "rg_lvs.h"
 #include "rg_tree.h"
+#include "rg_v7.h"
 
-/* The first row that fits counts, and any other type goes by its name. */
-static const struct kind {
-	const char *type, *agent; /* agent: of an <ocf> */
-	const char *prefix; /* NULL: many nodes may use it at once */
-	const char *attr, *part;
-	bool one_node; /* whatever cluster.conf says */
-} kinds[] = {
-	{ "fs", NULL, "fs", "device", NULL, true },
-	{ "ip", NULL, "ip", "address", NULL, true },
-	{ "lvm", NULL, "lvm", "vg_name", "lv_name", true },
-	{ "drbd", NULL, "drbd", "resource", NULL, true },
-	{ "mdraid", NULL, "mdraid", "md_dev", NULL, true },
-	{ "vm", NULL, "vm", "name", NULL, true },
-	{ "script", NULL, "script", "file", NULL, false },
-	{ "systemd", NULL, "systemd", "unit", NULL, false },
-	/* The configuration file names the data folder. Without one, a server has the distribution's. */
-	{ "mysql", NULL, "mysql", "config_file", NULL, false },
-	{ "mariadb", NULL, "mysql", "config_file", NULL, false },
-	{ "postgres-8", NULL, "postgresql", "config_file", NULL, false },
-	{ "postgresql", NULL, "postgresql", "config_file", NULL, false },
-	{ "openldap", NULL, "openldap", "config_file", NULL, false },
-	{ "tomcat-5", NULL, "tomcat", "name", NULL, false },
-	{ "tomcat-6", NULL, "tomcat", "name", NULL, false },
-	{ "SAPInstance", NULL, "SAPInstance", "InstanceName", NULL, false },
-	{ "SAPDatabase", NULL, "SAPDatabase", "SID", NULL, false },
-	{ "db2", NULL, "db2", "instance", NULL, false },
-	{ RG_OCF_ELEMENT, "Filesystem", "fs", "device", NULL, false },
-	{ RG_OCF_ELEMENT, "IPaddr2", "ip", "ip", NULL, false },
-	{ RG_OCF_ELEMENT, "LVM-activate", "lvm", "vgname", "lvname", false },
-	{ .type = "service" },
-	{ .type = "action" },
-	{ .type = "clusterfs" },
-	{ .type = "netfs" },
-	{ .type = "bind-mount" },
-	{ .type = "nfsexport" },
-	{ .type = "nfsclient" },
-	{ .type = "gnbd_export" },
-	{ .type = "iscsi" },
-};
-
-bool rg_is_disk(const char *device)
+static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_node *x, const struct rg_resource *r)
 {
-	return device && strpbrk(device, "/=-");
-}
+	bool may_conflict = clu_res_has(&r->res, CLU_RES_ONE_NODE);
+	bool shared = p->instances || (may_conflict && !clu_res_is_exclusive(&r->res));
+	const struct clu_node *use;
 
-static struct kind kind_of(const struct clu_node *def)
-{
-	const char *type = clu_node_name(def);
+	if (p->instances && clu_res_conflict(&r->res, &r->res))
+		return RG_CONTESTED;
+	for (unsigned at = 0; (may_conflict || !shared) && (use = rg_defs_next_use(p->defs, r->identity, &at));) {
+		const struct clu_res other = rg_defs_resource(p->defs, use);
 
-	for (const struct kind *k = kinds; k < kinds + sizeof(kinds) / sizeof(kinds[0]); k++) {
-		const char *agent = k->agent ? clu_node_attr(def, "type") : NULL;
-
-		if (!strcmp(k->type, type) && (!k->agent || (agent && !strcmp(agent, k->agent))))
-			return *k;
+		if (use != x && clu_res_conflict(&r->res, &other))
+			return RG_CONTESTED;
+		shared = shared || use != x;
+		if (shared && !clu_res_is_exclusive(&r->res) && !clu_res_is_exclusive(&other))
+			break;
 	}
-	return (struct kind){ .type = type, .prefix = type, .attr = "name" };
+	return shared ? RG_SHARED : RG_UNIQUE;
 }
 
-/* An address without the length of its prefix, in its shortest form; a unit without ".service". */
-static const char *usual_spelling(const char *prefix, const char *value, char ret[RG_IDENTITY_MAX])
+static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned depth, rg_resource_fn *fn, void *ctx)
 {
-	const char *suffix = strrchr(value, '.');
-	struct in6_addr address;
+	char identity[CLU_RES_IDENTITY_MAX];
+	struct rg_resource r = { .res = rg_defs_resource(p->defs, x), .identity = identity };
 
-	if (!strcmp(prefix, "systemd") && suffix && !strcmp(suffix, ".service")) {
-		snprintf(ret, RG_IDENTITY_MAX, "%.*s", (int)(suffix - value), value);
-		return ret;
+	if (clu_res_identity(&r.res, identity)) {
+		r.sharing = sharing_of(p, x, &r);
+		if (fn(ctx, &r))
+			return true;
 	}
-	if (strcmp(prefix, "ip") != 0)
-		return value;
-	snprintf(ret, RG_IDENTITY_MAX, "%.*s", (int)strcspn(value, "/"), value);
-	return inet_pton(AF_INET6, ret, &address) == 1 ? inet_ntop(AF_INET6, &address, ret, RG_IDENTITY_MAX) : ret;
-}
-
-static bool write_identity(const struct clu_node *def, const struct kind *k, char ret[RG_IDENTITY_MAX])
-{
-	const char *value = k->prefix ? clu_node_attr(def, k->attr) : NULL, *part = k->part ? clu_node_attr(def, k->part) : NULL;
-	char spelling[RG_IDENTITY_MAX];
-
-	if (k->prefix && !value && !strcmp(k->attr, "config_file"))
-		value = "default";
-	if (!value || !*value || (!strcmp(k->prefix, "fs") && !rg_is_disk(value)))
-		return false;
-	value = usual_spelling(k->prefix, value, spelling);
-	if (snprintf(ret, RG_IDENTITY_MAX, "%s:%s%s%s", k->prefix, value, part ? "/" : "", part ? part : "") >=
-		RG_IDENTITY_MAX)
-		snprintf(ret, RG_IDENTITY_MAX, "%.40s:#%08" PRIx32, k->prefix, rg_hash(RG_HASH_START, value));
-	return true;
-}
-
-bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX])
-{
-	const struct clu_node *def = rg_definition(p->defs, x);
-	struct kind k = kind_of(def);
-
-	return p->role != RG_ROLE_COPY && write_identity(def, &k, ret);
-}
-
-static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_node *x, const struct clu_node *def,
-	const struct kind *k)
-{
-	const char *ref = clu_node_attr(x, "ref"), *mode = clu_node_attr(def, "activation_mode");
-
-	if (!p->instances && !rg_defs_has_other(p->defs, def, k->attr) &&
-		!(ref && rg_defs_elsewhere(p->defs, x, k->type, "ref", ref)))
-		return RG_UNIQUE;
-	if (!strcmp(k->type, "lvm") && mode && !strcmp(mode, "shared"))
-		return RG_SHARED;
-	return k->one_node ? RG_CONTESTED : RG_SHARED;
-}
-
-static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned depth, rg_identity_fn *fn, void *ctx)
-{
-	const struct clu_node *def = rg_definition(p->defs, x);
-	struct kind k = kind_of(def);
-	char identity[RG_IDENTITY_MAX];
-
-	if (write_identity(def, &k, identity) && fn(ctx, identity, sharing_of(p, x, def, &k)))
-		return true;
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < RG_MAX_DEPTH; c = clu_node_next(c, NULL))
 		if (!rg_lvs_is_part(c) && visit(p, c, depth + 1, fn, ctx))
 			return true;
 	return false;
 }
 
-bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx)
+bool rg_each_resource(const struct rg_policy *p, rg_resource_fn *fn, void *ctx)
 {
 	return p && p->role != RG_ROLE_COPY && visit(p, p->xml, 0, fn, ctx);
+}
+
+/* ---- resources that two services name ---- */
+
+static bool is_contested(void *unused, const struct rg_resource *r)
+{
+	return r->sharing == RG_CONTESTED;
+}
+
+bool rg_has_contested(const struct rg_policy *p)
+{
+	return rg_defs_has_repeats(p->defs) && !p->instances && rg_each_resource(p, is_contested, NULL);
+}
+
+struct pair {
+	const struct rg_policy *other;
+	const struct rg_resource *own;
+	char *identity;
+};
+
+/* Of two addresses that are written alike, the trees leave the later one out (rg_collision). */
+static bool is_repeated_address(const struct clu_res *a, const struct clu_res *b)
+{
+	return a->type == b->type && clu_res_address(a) && !strcmp(clu_res_address(a), clu_res_address(b)) &&
+	       (a->def != b->def || clu_res_element_is(clu_node_name(a->def), CLU_RES_ADDRESS));
+}
+
+static bool conflicts(void *pair, const struct rg_resource *r)
+{
+	const struct rg_resource *own = ((struct pair *)pair)->own;
+
+	return clu_res_identities_overlap(own->identity, r->identity) && clu_res_conflict(&own->res, &r->res) &&
+	       !is_repeated_address(&own->res, &r->res);
+}
+
+static bool is_in_other(void *pair, const struct rg_resource *r)
+{
+	struct pair *q = pair;
+
+	q->own = r;
+	memcpy(q->identity, r->identity, strlen(r->identity) + 1);
+	return r->sharing == RG_CONTESTED && rg_each_resource(q->other, conflicts, q);
+}
+
+bool rg_contest(const struct rg_policy *a, const struct rg_policy *b, char ret[RG_IDENTITY_MAX])
+{
+	return a && b && a != b && a->contested && b->contested && rg_each_resource(a, is_in_other, &(struct pair){ b, NULL, ret });
+}
+
+/* ---- names in the ledger ---- */
+
+bool rg_needs_entry(const struct clu_res *r)
+{
+	return !clu_res_is(r, CLU_RES_MOUNT) || clu_res_is_exclusive(r);
+}
+
+struct visitor {
+	rg_identity_fn *fn;
+	void *ctx;
+};
+
+static bool visit_identity(void *visitor, const struct rg_resource *r)
+{
+	const struct visitor *v = visitor;
+	/* Readers share a disk with each other, but a claim may be that of a writer. */
+	bool reads = r->sharing == RG_SHARED && clu_res_is_read_only(&r->res);
+
+	return rg_needs_entry(&r->res) && v->fn(v->ctx, r->identity, reads ? RG_CONTESTED : r->sharing);
+}
+
+bool rg_identities(const struct rg_policy *p, uint32_t proto, rg_identity_fn *fn, void *ctx)
+{
+	return rg_v7_identities(p, fn, ctx) ||
+	       (proto >= rg_feature_since(RG_F_LEDGER) && rg_each_resource(p, visit_identity, &(struct visitor){ fn, ctx }));
 }
 
 struct wanted {
@@ -157,14 +139,9 @@ static bool is_wanted(void *ctx, const char *identity, enum rg_sharing sharing)
 	return true;
 }
 
-bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing)
+bool rg_names_identity(const struct rg_policy *p, uint32_t proto, const char *identity, enum rg_sharing *ret_sharing)
 {
-	return rg_identities(p, is_wanted, &(struct wanted){ identity, ret_sharing });
-}
-
-bool rg_identities_overlap(const char *a, const char *b)
-{
-	return clu_res_identities_overlap(a, b);
+	return rg_identities(p, proto, is_wanted, &(struct wanted){ identity, ret_sharing });
 }
 
 bool rg_is_disk_identity(const char *identity)
@@ -172,26 +149,27 @@ bool rg_is_disk_identity(const char *identity)
 	return identity && !strncmp(identity, "fs:", strlen("fs:"));
 }
 
-static bool is_new_disk(void *old, const char *identity, enum rg_sharing sharing)
+struct former {
+	const struct rg_policy *policy;
+	uint32_t proto;
+};
+
+static bool is_new_disk(void *former, const char *identity, enum rg_sharing sharing)
 {
-	return rg_is_disk_identity(identity) && !rg_names_identity(old, identity, &sharing);
+	const struct former *f = former;
+
+	return rg_is_disk_identity(identity) && !rg_names_identity(f->policy, f->proto, identity, NULL);
 }
 
-bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now)
+bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, uint32_t proto)
 {
-	return rg_identities(now, is_new_disk, (void *)old);
+	return now && now->has_storage && rg_identities(now, proto, is_new_disk, &(struct former){ old, proto });
 }
 
-bool rg_is_unlisted_disk(const struct rg_rm *rm, const char *identity)
+bool rg_is_unlisted_disk(const struct rg_rm *rm, uint32_t proto, const char *identity)
 {
-	const char *device, *name;
-	const struct clu_node *def;
+	unsigned at = 0;
 
-	if (!rg_is_disk_identity(identity))
-		return false;
-	device = identity + strlen("fs:");
-	def = rg_defs_first(rm->defs, "fs", "device", device);
-	name = clu_node_attr(def, "name");
-	return !rg_defs_elsewhere(rm->defs, NULL, "fs", "device", device) &&
-	       !(name && rg_defs_elsewhere(rm->defs, def, "fs", "ref", name));
+	return rg_is_disk_identity(identity) && !rg_v7_lists_disk(rm, identity) &&
+	       !(proto >= rg_feature_since(RG_F_LEDGER) && rg_defs_next_use(rm->defs, identity, &at));
 }

@@ -27,22 +27,22 @@ struct rg_resource {
 typedef bool rg_resource_fn(void *ctx, const struct rg_resource *r);
 bool rg_each_resource(const struct rg_policy *p, rg_resource_fn *fn, void *ctx);
 
-/* COMPAT: the rest gives the answers of protocol 7, which knows fewer spellings. */
+bool rg_has_contested(const struct rg_policy *p); /* rg_policy.contested keeps the answer */
+/* Do two services name a resource that only one node may have? ret gets its identity. Each may be NULL. */
+bool rg_contest(const struct rg_policy *a, const struct rg_policy *b, char ret[RG_IDENTITY_MAX]);
 
-/* Of the element x below the service p. false: it has none, as a cluster file system, which many nodes may use at once. */
-bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]);
-
-/* Calls fn for each resource of the service that has an identity, until that returns true. Returns whether it did. */
+bool rg_needs_entry(const struct clu_res *r); /* in the ledger; many nodes and services may mount a cluster file system */
+/*
+ * Calls fn for the names of the service's resources in the ledger, until that returns true. Returns whether it did.
+ * A resource also has its name of protocol 7, so claims stay valid when the group's protocol changes. A name may come twice.
+ */
 typedef bool rg_identity_fn(void *ctx, const char *identity, enum rg_sharing sharing);
-bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
+bool rg_identities(const struct rg_policy *p, uint32_t proto, rg_identity_fn *fn, void *ctx);
 /* Does the service name the resource? p and ret_sharing may be NULL. */
-bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing);
+bool rg_names_identity(const struct rg_policy *p, uint32_t proto, const char *identity, enum rg_sharing *ret_sharing);
 
-bool rg_identities_overlap(const char *a, const char *b); /* they are equal, or a volume and its group */
 bool rg_is_disk_identity(const char *identity); /* a device has many names, so two of these may be one */
-bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now); /* each may be NULL */
-bool rg_is_unlisted_disk(const struct rg_rm *rm, const char *identity); /* no service has an <fs> with this device */
-
-bool rg_is_disk(const char *device); /* tmpfs and the like take any word as their device */
+bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, uint32_t proto); /* each may be NULL */
+bool rg_is_unlisted_disk(const struct rg_rm *rm, uint32_t proto, const char *identity); /* no service has this device */
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "clu_instances.h"
 #include "clu_votes.h"
+#include "rg_identity.h"
 #include "rg_meta.h"
 #include "rg_tree.h"
 
@@ -268,6 +269,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	rg_roles_read(rm, p, d);
 	p->xml = c;
 	p->defs = rm->defs;
+	p->contested = rg_has_contested(p);
 	p->place = rm->n_policies;
 	rm->n_policies++;
 	return 0;

@@ -68,6 +68,7 @@ struct rg_policy {
 	bool autostart;
 	bool has_guest; /* it is a <vm>, or holds one */
 	bool has_storage;
+	bool contested; /* a resource of it may be active on one node only, and cluster.conf names that twice */
 	unsigned exclusive; /* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
 	uint32_t max_restarts, restart_expire_s;

@@ -8,6 +8,7 @@
 
 #include "rg_identity.h"
 #include "rg_lvs.h"
+#include "rg_v7.h"
 
 struct build {
 	const struct rg_policy *policy;
@@ -76,7 +77,7 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 	free(i->values);
 	free(i->actions);
 	free(i->key);
-	free(i->identity);
+	free(i->v7_identity);
 	free(i->res_id);
 	free(i->ocf_name);
 	free(i->place);
@@ -124,7 +125,7 @@ struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity
 {
 	struct rg_inst *i = root;
 
-	while (i && !(i->identity && !strcmp(i->identity, identity)))
+	while (i && !(i->identity && !strcmp(i->identity, identity)) && !(i->v7_identity && !strcmp(i->v7_identity, identity)))
 		i = rg_inst_walk(root, i);
 	return i;
 }
@@ -395,12 +396,13 @@ static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *
 	const struct clu_res res = clu_res_of(def, rg_defs_defaults(b->defs));
 	char identity[RG_IDENTITY_MAX];
 
-	if (rg_identity(b->policy, x, identity))
-		i->identity = copy(b, identity);
+	if (rg_v7_identity(b->policy, x, identity))
+		i->v7_identity = copy(b, identity);
 	if (b->policy->role != RG_ROLE_COPY && clu_res_identity(&res, identity))
 		i->res_id = copy(b, identity);
 	if (!strcmp(i->meta->type, CLU_RES_OCF))
 		i->ocf_name = copy(b, clu_node_attr(def, CLU_RES_OCF_NAME));
+	i->identity = i->res_id && rg_needs_entry(&res) ? i->res_id : i->v7_identity;
 	i->type = res.type;
 	i->exclusive = i->res_id && clu_res_is_exclusive(&res);
 	i->read_only = clu_res_is_read_only(&res);

@@ -34,7 +34,8 @@ struct rg_inst {
 	const struct rg_meta *meta;
 	struct rg_inst *parent, *child, *next;	/* children in tree order */
 	char *key;		/* TYPE:FIRST-PARAMETER: identity, and what agents and people see */
-	char *identity;		/* rg_identity(); NULL: it has none */
+	const char *identity;	/* in the ledger: res_id, or else v7_identity; NULL: it has no entry */
+	char *v7_identity;	/* rg_v7_identity(); NULL: it has none */
 	const struct clu_res_type *type;
 	char *res_id;		/* clu_res_identity(); NULL: it has none */
 	char *ocf_name;		/* CLU_RES_OCF_NAME; NULL: not given */

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * One device that several mounts name, by one name or by several. The validator can refuse only the first, in an update. The
- * device is mounted on one node at a time: a start is refused while another service that names it may be active elsewhere.
+ * The ledger knows a disk by its name in cluster.conf. Only a node can tell that two names are one device, so each mount asks the
+ * ledger again, by device number. That also covers a running service that gains a disk, and a group of protocol 7.
  *
- * All members see the services' states in one order, so of two starts the later one sees the earlier one. The check is local
- * to the starting node, and needs no protocol version.
+ * All members see the ledger change in one order, so of two starts the later one sees the earlier one.
  */
 #include <stdio.h>
 #include <string.h>
@@ -44,8 +43,15 @@ static bool names_device(const struct rg *rg, const struct rg_svc *o, const stru
 	return p && p->has_storage && !rg_pool_name(o) && rg_each_resource(p, conflicts, &disk);
 }
 
-static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, uint64_t number)
+static uint64_t number_of(const struct rg *rg, const struct rg_inst *i)
 {
+	return rg->opt.device_number ? rg->opt.device_number(i->device) : 0;
+}
+
+static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
+{
+	uint64_t number = number_of(rg, i);
+
 	for (unsigned k = 0; k < rg->cluster.n_svcs && number && !i->shares_device; k++)
 		if (rg->cluster.svcs[k] != s && names_device(rg, rg->cluster.svcs[k], i, number))
 			return true;
@@ -54,58 +60,57 @@ static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const
 
 bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
 {
-	return i->device && i->res_id && i->exclusive && !i->read_only &&
-	       !is_named_by_other(rg, s, i, rg->opt.device_number ? rg->opt.device_number(i->device) : 0);
+	return i->device && i->res_id && i->exclusive && !i->read_only && !is_named_by_other(rg, s, i);
 }
 
-/* Another node where the service may be active; 0: none. */
+/* 0: none. Protocol 7 clears a failed stop without proof. */
 static uint32_t other_node(const struct rg *rg, const struct rg_svc *s)
 {
-	if (rg_state_active(s->state) && s->owner != rg->self)
+	if (s->owner && s->owner != rg->self)
 		return s->owner;
-	for (unsigned k = 0; k < s->left_at.n; k++)
-		if (s->left_at.id[k] != rg->self)
-			return s->left_at.id[k];
-	return 0;
+	return rg_ledger_first(s, rg_has(&rg->cluster, RG_F_LEDGER) ? RG_HOLDS : RG_UNATTENDED, rg->self);
+}
+
+static const struct rg_svc *holder_of(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
+{
+	uint64_t number = number_of(rg, i);
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+
+		if (o != s && other_node(rg, o) && names_device(rg, o, i, number))
+			return o;
+	}
+	return NULL;
 }
 
 enum rg_ruling rg_protect_disk(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
+	const struct rg_inst *i = st->inst;
 	struct rg_op *op = &s->local->op;
-	const char *device = st->inst->device;
-	uint64_t number;
-	bool later = false;
+	const struct rg_svc *o;
 
-	if (st->kind != RG_STEP_START || !device || !st->inst->res_id)
+	if (st->kind != RG_STEP_START || !i->device || !i->res_id || !is_named_by_other(rg, s, i))
 		return RG_STEP_RUNS;
-	number = rg->opt.device_number ? rg->opt.device_number(device) : 0;
-	if (!is_named_by_other(rg, s, st->inst, number))
-		return RG_STEP_RUNS;
-	/* The services of a lost node have no owner, but its mounts last until it is fenced. */
+	/* A lost node may have seen a start that no survivor saw. */
 	if (rg_any_lost(&rg->cluster))
 		return RG_STEP_WAITS;
-	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
-		const struct rg_svc *o = rg->cluster.svcs[k];
-		uint32_t node = o == s || !o->policy ? 0 : other_node(rg, o);
-
-		later = later || o == s;
-		if (!node || !names_device(rg, o, st->inst, number))
-			continue;
-		/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
-		if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && later))
-			return RG_STEP_WAITS;
-		snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node",
-			st->inst->key, o->name, device, rg_node_name(rg, node));
-		memcpy(s->local->retry.disk_holder, o->name, sizeof(o->name));
-		return RG_STEP_FAILS;
-	}
-	return RG_STEP_RUNS;
+	o = holder_of(rg, s, i);
+	if (!o)
+		return RG_STEP_RUNS;
+	/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
+	if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && s->policy && o->policy > s->policy))
+		return RG_STEP_WAITS;
+	snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node", i->key,
+		o->name, i->device, rg_node_name(rg, other_node(rg, o)));
+	s->local->retry.start_ms = 0; /* this node has had no chance yet */
+	return RG_STEP_FAILS;
 }
 
-bool rg_disk_was_released(const struct rg *rg, const struct rg_svc *s)
+bool rg_disks_are_free(const struct rg *rg, const struct rg_svc *s)
 {
-	const char *name = s->local->retry.disk_holder;
-	const struct rg_svc *holder = rg_svc_find(&rg->cluster, name);
-
-	return *name && (!holder || !other_node(rg, holder));
+	for (struct rg_inst *i = s->local->tree; i; i = rg_inst_walk(s->local->tree, i))
+		if (i->device && i->res_id && holder_of(rg, s, i))
+			return false;
+	return true;
 }

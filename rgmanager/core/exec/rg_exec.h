@@ -18,8 +18,7 @@ uint64_t rg_copies_deadline(const struct rg *rg);
 const struct rg_position *rg_copy_position(const struct rg *rg, const struct rg_svc *s); /* of this node; NULL: not known */
 
 /* rg_disk.c */
-/* Its last start here was barred by another service's mount, and no other node has that any more. */
-bool rg_disk_was_released(const struct rg *rg, const struct rg_svc *s);
+bool rg_disks_are_free(const struct rg *rg, const struct rg_svc *s); /* no other node holds one, by any name */
 
 /* rg_event_run.c */
 void rg_events_act(struct rg *rg);
@@ -56,7 +55,7 @@ void rg_resume_take_over(struct rg *rg); /* what the group has on this node from
 bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
 /* The claim is this node's, and the first stop of s has failed at that resource. */
-bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e);
+bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_entry *e);
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
 
 /* rg_slots.c */

@@ -10,7 +10,7 @@ bool rg_is_outsider(const struct rg *rg, const struct rg_svc *s)
 
 	if (!s->policy || s->policy->has_guest || !rg_domain_forbids(c->rm, s->policy, rg->self))
 		return false;
-	if (rg->opt.after_earlier_release || rg_ids_has(&s->left_at, rg->self) ||
+	if (rg->opt.after_earlier_release || rg_ledger_has(s, rg->self, RG_UNATTENDED) ||
 		(s->owner == rg->self && s->state == RG_STARTED))
 		return false;
 	return rg->opt.preflight && rg_has(c, RG_F_ANSWERS);

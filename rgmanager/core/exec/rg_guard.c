@@ -55,12 +55,13 @@ static enum rg_ruling protect_holder(struct rg *rg, struct rg_svc *s, const stru
 	return RG_STEP_RUNS;
 }
 
-/* A unit or mount of two services stops with the last. After a failure a unit is stopped, or no restart would help. */
+/* A resource of two services stops with the last. After a failure all but storage is stopped, or no restart would help. */
 static enum rg_ruling protect_shared(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	bool recovers = s->state == RG_RECOVERABLE || s->local->op.kind == RG_OP_SUBTREE;
+	bool is_storage = st->inst->mountpoint || st->inst->type->kind == CLU_RES_VOLUME;
 
-	if (st->kind != RG_STEP_STOP || (recovers && !st->inst->mountpoint) || !rg_other_needs(rg, s, st->inst))
+	if (st->kind != RG_STEP_STOP || (recovers && !is_storage) || !rg_other_needs(rg, s, st->inst))
 		return RG_STEP_RUNS;
 	if (st->inst->state != RG_I_DISABLED)
 		st->inst->state = RG_I_STOPPED;

@@ -122,7 +122,6 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
-	*l->retry.disk_holder = '\0';
 	l->never_started = false;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
@@ -179,7 +178,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		op->failed = op->stuck = lack != NULL;
 		if (lack)
 			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", lack);
-		if (s->gone && !l->tree && (s->lenient || rg_ids_has(&s->left_at, rg->self))) {
+		if (s->gone && !l->tree && (s->lenient || rg_ledger_has(s, rg->self, RG_UNATTENDED))) {
 			op->failed = true;
 			snprintf(op->why, sizeof(op->why), "its node no longer knows its resources: stop them by hand");
 		}
@@ -472,7 +471,7 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 	rg->stops += (kind == RG_OP_STOP || kind == RG_OP_DELTA) && op->plan.n;
 	switch (kind) {
 	case RG_OP_START:
-		l->retry.start_ms = rg->now_ms;
+		l->retry.start_ms = l->retry.start_ms ? rg->now_ms : 0;
 		if (!op->failed && (*l->lack || l->fault.len))
 			snprintf(op->why, sizeof(op->why), "it runs without a resource: %s%.150s", *l->lack ? "its node " : "",
 				*l->lack ? l->lack : l->fault.data);

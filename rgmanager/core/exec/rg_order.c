@@ -55,7 +55,7 @@ static bool may_run_on(const struct rg *rg, const struct rg_svc *o, const struct
 	if (needed->local->active && l->active)
 		return l->stop_failed;
 	return needed->local->op.first_stop && needed->state == RG_FAILED && o->state == RG_FAILED &&
-	       rg_ids_has(&o->left_at, rg->self) && (!l->inited || l->init_failed);
+	       rg_ledger_has(o, rg->self, RG_UNATTENDED) && (!l->inited || l->init_failed);
 }
 
 const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s)

@@ -49,7 +49,7 @@ static bool loses_unstopped(const struct rg *rg, const struct rg_svc *s, struct 
 	const struct rg_local *l = s->local;
 
 	return l->init_failed && !l->active && !l->excused && !l->tree_has_gaps &&
-	       rg_ids_has(&s->left_at, rg->self) && !has_all_resources(next, l->tree);
+	       rg_ledger_has(s, rg->self, RG_UNATTENDED) && !has_all_resources(next, l->tree);
 }
 
 static void renew_resumed(const struct rg *rg, struct rg_svc *s, struct rg_inst *next)

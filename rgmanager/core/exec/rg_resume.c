@@ -137,7 +137,7 @@ bool rg_was_left_running(const struct rg *rg, const struct rg_local *l)
 
 static bool group_has_it_here(const struct rg *rg, const struct rg_svc *s)
 {
-	return (s->owner == rg->self && rg_is_left_alone(s)) || rg_ids_has(&s->left_at, rg->self);
+	return (s->owner == rg->self && rg_is_left_alone(s)) || rg_ledger_has(s, rg->self, RG_UNATTENDED);
 }
 
 static void note_missing_agent(struct rg *rg, struct rg_svc *s)

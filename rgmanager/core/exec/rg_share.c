@@ -134,7 +134,7 @@ bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identi
 {
 	const struct rg_local *l = s->local;
 
-	if (!rg_names_identity(s->policy, identity, NULL))
+	if (!rg_names_identity(s->policy, RG_PROTO_MAX, identity, NULL))
 		return true;
 	if (l->rebuild)
 		return rg_claims_find(&rg->cluster.claims, identity, s->name, rg->self);
@@ -168,10 +168,10 @@ bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const stru
 
 static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
-	const struct rg_claim *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;
+	const struct rg_entry *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;
 	const struct rg_svc *o = e && e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 
-	return o && rg_may_hold_tree(o->local) && rg_is_unlisted_disk(rg->cluster.rm, e->identity);
+	return o && rg_may_hold_tree(o->local) && rg_is_unlisted_disk(rg->cluster.rm, rg->cluster.group_version, e->identity);
 }
 
 /* What this node holds counts, not the claims: a new group may not have heard of them yet. */
@@ -187,7 +187,7 @@ bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const s
 }
 
 /* COMPAT: an earlier release has left no definitions. The proof is then the first stop of the resource's new service. */
-bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e)
+bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_entry *e)
 {
 	const struct rg_local *l = s->local;
 	const struct rg_inst *i = l->init_failed && e->nodeid == rg->self ? rg_tree_find_identity(l->tree, e->identity) : NULL;
@@ -204,18 +204,39 @@ struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id)
 	return i;
 }
 
+/* A script, and any agent that the model does not know, may do something else for each service. */
+static bool is_one_thing(const struct rg_inst *a, const struct rg_inst *b)
+{
+	if (a->type->kind != b->type->kind || a->role || b->role)
+		return false;
+	if (a->res_id && b->res_id && strcmp(a->res_id, b->res_id) != 0)
+		return false;
+	if (a->exclusive || a->type->kind == CLU_RES_UNIT)
+		return a->res_id && b->res_id;
+	return (a->type->kind == CLU_RES_VOLUME || a->type->kind == CLU_RES_SERVER) && same_resource(a, b);
+}
+
+/* A volume stays as long as anything may be on top. A program must end before the storage of either service. */
+static bool still_needs(const struct rg_svc *s, const struct rg_inst *i)
+{
+	const struct rg_local *l = s->local;
+
+	return holds(s, i) &&
+	       (i->type->kind == CLU_RES_VOLUME || (i->state != RG_I_FAILED && !l->stop_failed && l->op.kind != RG_OP_STOP));
+}
+
 bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
 	/* The other agents of mounts count the users themselves. */
-	if (i->mountpoint)
+	if (i->mountpoint || i->device)
 		return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && rg_other_users(rg, i);
-	for (unsigned k = 0; i->res_id && i->type->kind == CLU_RES_UNIT && k < rg->cluster.n_svcs; k++) {
+	for (unsigned k = is_one_thing(i, i) ? rg->cluster.n_svcs : 0; k--;) {
 		const struct rg_svc *o = rg->cluster.svcs[k];
-		struct rg_inst *tree = o != own && o->local->active && !o->local->stop_failed ? o->local->tree : NULL;
-		const struct rg_inst *same = rg_tree_find_resource(tree, i->res_id);
+		struct rg_inst *tree = o != own && rg_may_hold_tree(o->local) ? o->local->tree : NULL;
 
-		if (same && same->state != RG_I_FAILED && holds(o, same) && o->local->op.kind != RG_OP_STOP)
-			return true;
+		for (struct rg_inst *other = tree; other; other = rg_inst_walk(tree, other))
+			if (is_one_thing(i, other) && still_needs(o, other))
+				return true;
 	}
 	return false;
 }

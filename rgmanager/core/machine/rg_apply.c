@@ -39,7 +39,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 	/* An operator who forces the disable of a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
-		rg_ids_del(&s->lost_at, owner);
+		rg_ledger_apply(s, owner, RG_L_DOWN);
 		if (s->req_node == rg->self)
 			rg_ticket_warn(rg, s->req_ticket, *m->why ? m->why : "its stop failed");
 		if (rg_svc_follow(rg, s))
@@ -50,9 +50,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	}
 	snprintf(why, sizeof(why), "stop failed: %s", m->why);
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "%s", why);
-	rg_svc_left_at(s, owner);
-	if (s->moving)
-		rg_svc_left_at(s, s->moving);
+	rg_svc_unstopped(s, owner);
 	rg_stop_failure_begin(rg, s, owner, m->stuck);
 	if (s->fence_at)
 		snprintf(why, sizeof(why), "stop failed, so %.40s is fenced and the service is recovered: %.100s",
@@ -64,7 +62,7 @@ static void stopped(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	bool keeps_node = rg_stop_keeps_node(&rg->cluster, s, m);
 
-	rg_ids_del(&s->lost_at, s->owner);
+	rg_ledger_apply(s, s->owner, RG_L_DOWN);
 	/* The stop may have missed what an operator had started there. */
 	if (rg_obstacle_at(s, s->owner, RG_ACTIVE_THERE))
 		rg_plan_answers(rg, s);
@@ -106,6 +104,7 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 	char why[RG_WHY_MAX];
 
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
+	rg_ledger_apply(s, s->owner, RG_L_ELSEWHERE);
 	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
 	rg_route_migrate(s, 0);
 	rg_route_set_home(s, 0);
@@ -152,6 +151,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		break;
 	case RG_O_MIGRATE_FAILED:
 	case RG_O_RUN_REFUSED:
+		rg_ledger_apply(s, s->moving, RG_L_ELSEWHERE);
 		if (rg_migrate_failed(rg, s, m))
 			break;
 		rg_route_migrate(s, 0);
@@ -201,9 +201,7 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 			continue;
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its first stop on %s failed, as the log there explains: it may be active there",
 			rg_node_name(rg, n->nodeid));
-		rg_svc_left_at(s, n->nodeid);
-		if (s->moving)
-			rg_svc_left_at(s, s->moving);
+		rg_svc_unstopped(s, n->nodeid);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Claims: a resource has one holder, whatever an update does with it.
- *
- * A service holds the resources of its definition wherever it may be active, and that needs no record. When an update takes a
- * resource from it, each such node gets a claim on that resource. No service starts a claimed resource (rg_claimed.c). A claim
- * ends only when its node reports the stop (rg_claims_report.c), when that node is fenced, or by an operator's force.
+ * The ledger's entries for resources that have left their services (rg_ledger.h). A claim ends only when its node reports the stop
+ * (rg_claims_report.c), when that node is fenced, or by an operator's force.
  */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 static void claim(struct rg *rg, const char *identity, const char *svc, uint32_t nodeid, uint64_t since)
 {
@@ -18,12 +16,9 @@ static void claim(struct rg *rg, const char *identity, const char *svc, uint32_t
 		rg->error = -ENOMEM;
 }
 
-static bool may_hold_on(const struct rg_svc *s, const struct rg_node *n)
+static bool holds_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n)
 {
-	if (rg_ids_has(&s->lost_at, n->nodeid))
-		return true;
-	/* A failed service stays so when its node is fenced. */
-	return rg_may_be_active_on(s, n->nodeid) && (n->present || !rg_is_failed(s));
+	return rg_has(c, RG_F_LEDGER) ? rg_ledger_has(s, n->nodeid, RG_HOLDS) : rg_v7_may_hold(s, n);
 }
 
 struct former {
@@ -39,10 +34,10 @@ static bool claim_if_taken(void *ctx, const char *identity, enum rg_sharing shar
 	const struct former *f = ctx;
 	const struct rg_cluster *c = &f->rg->cluster;
 
-	if (rg_names_identity(f->next, identity, &sharing) && sharing != RG_CONTESTED)
+	if (rg_names_identity(f->next, c->group_version, identity, &sharing) && sharing != RG_CONTESTED)
 		return false;
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (may_hold_on(f->s, &c->nodes[i]))
+		if (holds_on(c, f->s, &c->nodes[i]))
 			claim(f->rg, identity, f->s->name, c->nodes[i].nodeid, f->version);
 	return false;
 }
@@ -53,11 +48,13 @@ void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version)
 		struct rg_svc *s = rg->cluster.svcs[i];
 		const struct rg_policy *p = rg_rm_policy(next, s->name);
 
-		if (rg_gains_disk(s->policy, p))
+		if (rg_gains_disk(s->policy, p, rg->cluster.group_version))
 			s->disk_since = version;
-		if (!rg_state_active(s->state) && !s->moving && !s->left_at.n && !s->lost_at.n)
+		if (s->holdings.n || s->owner || s->moving)
+			(void)rg_identities(s->policy, rg->cluster.group_version, claim_if_taken,
+				&(struct former){ rg, s, p, version });
+		if (!s->owner && !s->moving && !rg_ledger_first(s, RG_UNATTENDED | RG_UNPROVEN, 0))
 			continue;
-		(void)rg_identities(s->policy, claim_if_taken, &(struct former){ rg, s, p, version });
 		for (enum rg_need need = 0; need < RG_NNEEDS; need++)
 			if (*rg_need(s, need))
 				memcpy(s->needed[need], rg_need(s, need), RG_NAME_MAX);
@@ -67,20 +64,45 @@ void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version)
 /* A report that was made by an earlier cluster.conf releases nothing. */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
-	struct rg_claims before = rg->cluster.claims;
+	struct rg_entries before = rg->cluster.claims;
 
 	if (n->nodeid == rg->self)
 		rg->claims_under_way = false;
-	rg->cluster.claims = (struct rg_claims){ 0 };
+	rg->cluster.claims = (struct rg_entries){ 0 };
 	for (unsigned i = 0; i < before.n; i++)
 		if (before.list[i].nodeid != n->nodeid || m->version != rg->cluster.version)
 			claim(rg, before.list[i].identity, before.list[i].svc, before.list[i].nodeid, before.list[i].since);
 	for (size_t i = 0; i < m->n_claims; i++) {
-		const struct rg_claim *known = rg_claims_find(&before, m->claims[i]->name, m->claims[i]->svc, n->nodeid);
+		const struct rg_entry *known = rg_claims_find(&before, m->claims[i]->name, m->claims[i]->svc, n->nodeid);
 
 		claim(rg, m->claims[i]->name, m->claims[i]->svc, n->nodeid, known ? known->since : rg->cluster.version);
 	}
 	rg_claims_release(&before, NULL, 0);
+}
+
+static bool has_placed_any(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (!c->svcs[i]->gone && !c->svcs[i]->noted && (c->svcs[i]->owner || c->svcs[i]->last_owner))
+			return true;
+	return false;
+}
+
+/* A group that has placed services knows better than any file. What a service still names comes back with its holding. */
+void rg_claims_restore(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	if (!m->n_claims || !c->rm || !rg_has(c, RG_F_LEDGER) || has_placed_any(c))
+		return;
+	for (size_t i = 0; i < m->n_claims; i++) {
+		const Hawser__RgClaim *e = m->claims[i];
+		const struct rg_node *n = clu_conf_node_name(c->rm->conf, e->nodeid) ? rg_node_get(rg, e->nodeid) : NULL;
+
+		if (n && !n->ready && e->nodeid != from &&
+			!rg_names_identity(rg_rm_policy(c->rm, e->svc), c->group_version, e->name, NULL))
+			claim(rg, e->name, e->svc, e->nodeid, e->since);
+	}
 }
 
 void rg_claims_forget(struct rg *rg)
@@ -90,7 +112,7 @@ void rg_claims_forget(struct rg *rg)
 	rg->claims_under_way = false;
 }
 
-Hawser__RgClaim **rg_claims_pack(const struct rg_claims *claims)
+Hawser__RgClaim **rg_claims_pack(const struct rg_entries *claims)
 {
 	Hawser__RgClaim **list = malloc((claims->n + 1) * (sizeof(*list) + sizeof(**list)));
 

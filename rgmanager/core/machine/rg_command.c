@@ -131,6 +131,17 @@ static void op_accept_loss(struct rg *rg, struct rg_svc *s, uint32_t from, const
 		done(rg, from, m, code, s->owner, why);
 }
 
+/* A member releases its own entries, after the stop. */
+static void release_on_absent_nodes(struct rg_cluster *c, struct rg_svc *s)
+{
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
+		if (n->present)
+			continue;
+		rg_claims_release(&c->claims, s->name, n->nodeid);
+		rg_ledger_apply(s, n->nodeid, RG_L_FORCE);
+	}
+}
+
 static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	bool disable = m->code == RG_V_DISABLE;
@@ -166,10 +177,8 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		rg_route_begin(s, want);
 		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
 		s->lenient = s->local->excused = forced;
-		/* A member releases its own claims, after the stop. */
-		for (unsigned i = 0; i < rg->cluster.n_nodes && m->force; i++)
-			if (!rg->cluster.nodes[i].present)
-				rg_claims_release(&rg->cluster.claims, s->name, rg->cluster.nodes[i].nodeid);
+		if (m->force)
+			release_on_absent_nodes(&rg->cluster, s);
 	}
 }
 
@@ -199,6 +208,8 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, bool f
 	}
 	rg_route_allow_all(s);
 	rating = rg_rate(&rg->cluster, s, target, &fit);
+	if (rg_moves_alone_in_vain(&rg->cluster, s, target))
+		fit = RG_HELD;
 	*why = node_fault(rg, s, target, fit, text);
 	if (fit == RG_WOULD_FAIL)
 		return obstacle_fault(rg, s, target, force, text, why);

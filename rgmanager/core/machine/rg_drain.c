@@ -2,7 +2,7 @@
 /*
  * Drained nodes: an operator wants no service there. None is started on such a node, and what runs there moves to another
  * one that its failover domain allows; where there is none, it runs on. The set is replicated, and stands on the disk of
- * every member (rg_left.c) with the number of its last change, so that the newest one counts after all have been down.
+ * every member (rg_ledger_file.c) with the number of its last change, so that the newest one counts after all have been down.
  */
 #include <stdio.h>
 

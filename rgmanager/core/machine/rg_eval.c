@@ -30,8 +30,17 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 	}
 }
 
+/* Another service keeps one of its resources from that node. The failback follows when that has ended. */
+static void defer_failback(const struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid)
+{
+	if (rg_is_held_back(c, s, nodeid))
+		rg_ids_add(&s->late, nodeid);
+}
+
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
+	for (unsigned i = 0; i < rg->cluster.n_nodes && s->policy->contested && !s->req_verb && s->want != RG_W_RESTART; i++)
+		defer_failback(&rg->cluster, s, rg->cluster.nodes[i].nodeid);
 	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));
@@ -116,12 +125,27 @@ static bool is_active_elsewhere(struct rg *rg, struct rg_svc *s, uint32_t node)
 	return true;
 }
 
+/* A request does not wait for an entry that only an operator can release. */
+static void answer_if_held(struct rg *rg, struct rg_svc *s, uint32_t node)
+{
+	struct rg_entry e;
+	bool own;
+
+	if (!rg_ledger_bars(&rg->cluster, s, node, &e))
+		return;
+	own = !strcmp(e.svc, s->name);
+	/* Its own claims end with the stop that has just been reported. */
+	if (e.certainty == RG_CLAIMED && !own && rg_claim_lasts(&rg->cluster, &e))
+		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
+	else if (e.certainty != RG_CLAIMED && own)
+		rg_svc_answer(rg, s, RG_EAGAIN, "it may still be active on another node; clusvcadm --why names it");
+}
+
 /* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
 static void place(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT, why_not = CLU_BUF_INIT;
 	uint32_t node = by_wish(rg, s, &why);
-	const struct rg_claim *claim;
 	enum rg_why_not fit;
 
 	if (!node)
@@ -137,10 +161,8 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	claim = node && s->req_verb ? rg_claim_against(&rg->cluster, s, node) : NULL;
-	/* Its own claims end with the stop that has just been reported. */
-	if (claim && strcmp(claim->svc, s->name) != 0 && rg_claim_lasts(&rg->cluster, claim))
-		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
+	if (node && s->req_verb)
+		answer_if_held(rg, s, node);
 	if (node && !rg_active_elsewhere(s, node))
 		clear_the_way(rg, s, node);
 	if (node && !is_active_elsewhere(rg, s, node) && !rg_start_waits(&rg->cluster, s, node, NULL) &&
@@ -168,14 +190,14 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	bool on = s->state != RG_STOPPING || s->want == RG_W_RESTART || s->want == RG_W_RELOCATE;
 
 	/* The disable of a failed service goes on with the next node. */
-	if (s->state == RG_STOPPING && s->left_at.n && !s->moving && rg_svc_follow(rg, s))
+	if (rg_is_failed(s) && !s->moving && rg_svc_follow(rg, s))
 		return;
 	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
 	if (on)
 		rg_route_begin(s, RG_W_RECOVER);
 	if (on && s->policy && s->policy->recovery == RG_MANUAL)
 		rg_svc_want(s, RG_W_DISABLED);
-	if ((s->req_verb == RG_V_DISABLE || s->req_verb == RG_V_STOP) && s->lost_at.n) {
+	if ((s->req_verb == RG_V_DISABLE || s->req_verb == RG_V_STOP) && rg_ledger_first(s, RG_UNPROVEN, 0)) {
 		char doubt[RG_WHY_MAX];
 
 		snprintf(doubt, sizeof(doubt), "%.100s: the service may still be active there until that node is fenced", why);
@@ -195,16 +217,14 @@ static bool is_member(const struct rg *rg, uint32_t nodeid)
 /* No stop could run on a node without rgmanager. true: the service may be active on one, and has failed again. */
 static bool stays_failed(struct rg *rg, struct rg_svc *s)
 {
-	for (unsigned i = 0; i < s->left_at.n && !s->lenient; i++) {
-		if (!rg_ids_has(&s->lost_at, s->left_at.id[i]))
-			continue;
-		rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0,
-			"it may still be active on %s, where no rgmanager runs; start that, or fence the node",
-			rg_node_name(rg, s->left_at.id[i]));
-		rg_svc_answer(rg, s, RG_EABORT, s->why);
-		return true;
-	}
-	return false;
+	uint32_t node = s->lenient ? 0 : rg_ledger_first(s, 1u << RG_UNSTOPPED, 0);
+
+	if (!node)
+		return false;
+	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0,
+		"it may still be active on %s, where no rgmanager runs; start that, or fence the node", rg_node_name(rg, node));
+	rg_svc_answer(rg, s, RG_EABORT, s->why);
+	return true;
 }
 
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
@@ -212,11 +232,13 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 	bool lenient = s->lenient;
 	bool migrated = is_member(rg, s->moving);
 	uint32_t next = migrated ? s->moving : 0;
+	struct rg_ids left;
 
 	rg_route_forget_migration(s);
-	rg_ids_del(&s->left_at, s->owner);
-	for (unsigned i = 0; i < s->left_at.n && !next; i++)
-		next = is_member(rg, s->left_at.id[i]) ? s->left_at.id[i] : 0;
+	rg_svc_attend(s, s->owner);
+	left = rg_ledger_nodes(s, RG_UNATTENDED);
+	for (unsigned i = 0; i < left.n && !next; i++)
+		next = is_member(rg, left.id[i]) ? left.id[i] : 0;
 	if (!next)
 		return stays_failed(rg, s);
 	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, next, "%s %s",
@@ -352,6 +374,7 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 		return;
 	}
 	if (rg_rate(&rg->cluster, s, nodeid, &why) <= rg_rate(&rg->cluster, s, s->owner, &why_owner) || why != RG_FITS) {
+		defer_failback(&rg->cluster, s, nodeid);
 		stays(rg, s, nodeid);
 		return;
 	}
@@ -389,6 +412,7 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 {
 	enum rg_rating most = RG_ILLEGAL;
 	enum rg_why_not why;
+	const struct rg_ids late = s->late;
 	uint32_t best = 0;
 
 	if (s->state != RG_STARTED || s->req_verb || rg_round_laggard(&rg->cluster, s->round))
@@ -402,6 +426,8 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 		}
 	}
 	s->late.n = 0;
+	for (unsigned i = 0; i < late.n; i++)
+		defer_failback(&rg->cluster, s, late.id[i]);
 	if (best)
 		failback_one(rg, s, best);
 }
@@ -414,7 +440,7 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
 						 "stop it there by hand, then disable it with --force",
 		rg_node_name(rg, owner->nodeid));
-	rg_svc_left_at(s, owner->nodeid);
+	rg_ledger_apply(s, owner->nodeid, RG_L_STOP_FAILED);
 	rg_svc_set_frozen(s, false);
 	return true;
 }

@@ -15,7 +15,7 @@ bool rg_stop_keeps_node(const struct rg_cluster *c, const struct rg_svc *s, cons
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		if (c->nodes[i].lost && c->nodes[i].present)
 			return false;
-	if (!s->policy || s->policy->has_guest || s->policy->mode || s->moving || s->lost_at.n || s->left_at.n)
+	if (!s->policy || s->policy->has_guest || s->policy->mode || s->moving || rg_ledger_first(s, ~(1u << RG_OWNED), 0))
 		return false;
 	return s->want == RG_W_RESTART || (s->want == RG_W_LATER && !rg_pool_name(s));
 }

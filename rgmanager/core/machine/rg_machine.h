@@ -17,7 +17,7 @@ void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struc
 bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* false: the sender is no member */
 
 /* rg_claims.c */
-Hawser__RgClaim **rg_claims_pack(const struct rg_claims *claims); /* one block for free(), which points into them; or NULL */
+Hawser__RgClaim **rg_claims_pack(const struct rg_entries *claims); /* one block for free(), which points into them; or NULL */
 
 /* rg_decision.c */
 bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret); /* true: an operator gave a reason */

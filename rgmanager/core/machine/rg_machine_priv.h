@@ -33,6 +33,7 @@ bool rg_restarts_in_place(const struct rg_cluster *c, const struct rg_svc *s);
 /* rg_claims.c */
 void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version); /* before `next` comes into force */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+void rg_claims_restore(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* from the disk of a member */
 void rg_claims_forget(struct rg *rg); /* this node reports its own again */
 void rg_claims_load(struct rg *rg, const Hawser__RgSnapshot *snap);
 
@@ -70,7 +71,6 @@ void rg_failback(struct rg *rg, uint32_t nodeid);
 void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* it returns if the start there fails */
 /* Where a migration may have taken it, or a failure has left it, it is stopped next. true when that was begun. */
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
-void rg_svc_left_at(struct rg_svc *s, uint32_t nodeid); /* it has failed, and may be active there */
 /* Next step of a service whose stop (or failed start) has ended well. */
 void rg_svc_next(struct rg *rg, struct rg_svc *s);
 
@@ -95,7 +95,7 @@ bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *wh
 bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m); /* false: an operator had asked for it */
 
 /* rg_noted.c */
-bool rg_noted_at(const struct rg *rg, uint32_t nodeid); /* is a service known from disks only that may be active there? */
+bool rg_noted_at(const struct rg *rg, uint32_t nodeid); /* may state files be all that knows what is active there? */
 void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 /* Nothing is left at the node, but for what it inherits itself (m, may be NULL). */
 void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
@@ -138,6 +138,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	__attribute__((format(printf, 5, 6)));
 void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why);
 void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why);
+void rg_svc_unstopped(struct rg_svc *s, uint32_t nodeid); /* it may be active there, or where a migration has taken it */
+void rg_svc_attend(struct rg_svc *s, uint32_t nodeid); /* it waits for the node no longer; a forced disable releases it there */
 void rg_svc_unfreeze(struct rg_svc *s);
 /* Ends the request that waits on the service, if there is one. */
 /* The result of a request that has run its course, by the state of the service. Writes why it is no success, or "". */

@@ -7,7 +7,7 @@
  *     TAKEOVER   a service belongs to the node where it runs whole; each member stops all others once, and is ready again
  *
  * A change of members or of cluster.conf begins the survey anew. The services carry the ordinary frozen flag and stand in
- * the notes of rg_left.c. So they stay frozen if the attribute goes while no rgmanager runs.
+ * the notes of rg_ledger_file.c. So they stay frozen if the attribute goes while no rgmanager runs.
  */
 #include "rg_machine_priv.h"
 

@@ -7,6 +7,7 @@
 
 #include "rg_arena.h"
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 {
@@ -74,10 +75,6 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **r
 	o->n_init_wait = s->init_wait.n;
 	o->late = (uint32_t *)s->late.id;
 	o->n_late = s->late.n;
-	o->left_at = (uint32_t *)s->left_at.id;
-	o->n_left_at = s->left_at.n;
-	o->lost_at = (uint32_t *)s->lost_at.id;
-	o->n_lost_at = s->lost_at.n;
 	o->noted = s->noted;
 	o->search = s->search;
 	o->search_wait = (uint32_t *)s->search_wait.id;
@@ -99,6 +96,21 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **r
 	o->keeps_node = s->keeps_node;
 }
 
+static void holdings_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room, Hawser__RgServiceState *o)
+{
+	rg_v7_ledger_save(c, s, room, o);
+	o->holding_nodes = (uint32_t *)s->holdings.nodeid;
+	o->holding_certainties = (uint32_t *)s->holdings.certainty;
+	o->n_holding_nodes = o->n_holding_certainties = rg_has(c, RG_F_LEDGER) ? s->holdings.n : 0;
+}
+
+/* What the packed form of one service points to. */
+struct svc_room {
+	Hawser__RgUptime uptime;
+	char *needs[RG_NNEEDS];
+	struct rg_v7_places places;
+};
+
 int rg_snapshot(const void *core, struct clu_buf *ret)
 {
 	const struct rg *rg = core;
@@ -106,8 +118,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
 	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
 	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
-	Hawser__RgUptime *uptimes = calloc(rg->cluster.n_svcs + 1, sizeof(*uptimes));
-	char *(*needs)[RG_NNEEDS] = calloc(rg->cluster.n_svcs + 1, sizeof(*needs));
+	struct svc_room *rooms = malloc((rg->cluster.n_svcs + 1) * sizeof(*rooms));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
 	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT, obstacles = CLU_BUF_INIT;
@@ -121,17 +132,18 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.nodes = node_list;
 	snap.n_claims = rg->cluster.claims.n;
 	snap.claims = rg_claims_pack(&rg->cluster.claims);
-	if (svcs && svc_list && uptimes && needs && snap.claims && rg_lacks_save(rg, false, &lacks) &&
+	if (svcs && svc_list && rooms && snap.claims && rg_lacks_save(rg, false, &lacks) &&
 		rg_syncs_save(&rg->cluster, &syncs) == 0 && rg_obstacles_save(&rg->cluster, &obstacles) == 0 &&
 		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
 			if (rg_svc_is_over(rg->cluster.svcs[i]))
 				continue;
-			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services], needs[i]);
+			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services], rooms[i].needs);
+			holdings_save(&rg->cluster, rg->cluster.svcs[i], &rooms[i].places, &svcs[snap.n_services]);
 			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
-			rg_record_uptime(rg, rg->cluster.svcs[i], &uptimes[i]);
-			svcs[snap.n_services].uptime = &uptimes[i];
+			rg_record_uptime(rg, rg->cluster.svcs[i], &rooms[i].uptime);
+			svcs[snap.n_services].uptime = &rooms[i].uptime;
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
@@ -176,8 +188,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	clu_buf_free(&decisions);
 	clu_buf_free(&syncs);
 	clu_buf_free(&obstacles);
-	free(uptimes);
-	free(needs);
+	free(rooms);
 	free(svcs);
 	free(svc_list);
 	return room ? 0 : -ENOMEM;
@@ -250,8 +261,6 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->disk_since = o->disk_since;
 	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
 	ids_load(&s->late, o->late, o->n_late);
-	ids_load(&s->left_at, o->left_at, o->n_left_at);
-	ids_load(&s->lost_at, o->lost_at, o->n_lost_at);
 	s->noted = o->noted;
 	s->search = o->search;
 	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
@@ -267,6 +276,18 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->planned = o->planned;
 	s->round = o->round;
 	s->keeps_node = o->keeps_node;
+}
+
+static void holdings_load(const struct rg_cluster *c, struct rg_svc *s, const Hawser__RgServiceState *o)
+{
+	struct rg_holdings *h = &s->holdings;
+
+	for (h->n = 0; h->n < o->n_holding_nodes && h->n < o->n_holding_certainties && h->n < RG_MAX_NODES; h->n++) {
+		h->nodeid[h->n] = o->holding_nodes[h->n];
+		h->certainty[h->n] = o->holding_certainties[h->n] < RG_NCERTAINTIES ? o->holding_certainties[h->n] : RG_UNCERTAIN;
+	}
+	if (!rg_has(c, RG_F_LEDGER))
+		rg_v7_ledger_load(c, s, o);
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -342,6 +363,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		if (!s)
 			continue;
 		svc_load(s, snap->services[i]);
+		holdings_load(&rg->cluster, s, snap->services[i]);
 		rg_moves_load(rg, s, snap->services[i]);
 		if (snap->services[i]->uptime)
 			rg_uptime_load(&s->local->uptime, snap->services[i]->uptime, rg->now_ms);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Services that run, or may, where no rgmanager looks after them. rg_left.c keeps the file, and explains it. */
+/* Services that run, or may, where no rgmanager looks after them. rg_ledger_file.c keeps the file, and explains it. */
 #include <string.h>
 
 #include "clu_mix.h"
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 {
@@ -12,7 +13,7 @@ bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 	if (s->gone)
 		return false;
 	if (rg_is_failed(s) || s->noted)
-		return rg_ids_has(&s->left_at, nodeid);
+		return rg_ledger_has(s, nodeid, RG_UNATTENDED);
 	if (rg->cluster.maintenance && s->moving == nodeid)
 		return true;
 	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind || rg->cluster.maintenance);
@@ -20,7 +21,7 @@ bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 
 bool rg_is_in_left_digest(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 {
-	return rg_is_left_at(rg, s, nodeid) || (rg_is_failed(s) && rg_ids_has(&s->left_at, nodeid));
+	return rg_is_left_at(rg, s, nodeid) || (rg_is_failed(s) && rg_ledger_has(s, nodeid, RG_UNATTENDED));
 }
 
 bool rg_left_by(const struct rg *rg, uint32_t nodeid)
@@ -41,7 +42,7 @@ static bool add_hash(void *sum, const char *identity, enum rg_sharing sharing)
 /* The hashes are mixed: sums of the plain hashes of similar names would collide. */
 static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resources)
 {
-	const struct rg_claims *claims = &rg->cluster.claims;
+	const struct rg_entries *claims = &rg->cluster.claims;
 	uint64_t sum = 0;
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
@@ -51,7 +52,7 @@ static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resour
 			continue;
 		sum += clu_mix64(rg_hash(RG_HASH_START, s->name));
 		if (with_resources)
-			(void)rg_identities(s->policy, add_hash, &sum);
+			(void)rg_v7_identities(s->policy, add_hash, &sum);
 	}
 	for (unsigned i = 0; sum && with_resources && i < claims->n; i++)
 		if (claims->list[i].nodeid == nodeid)
@@ -59,7 +60,7 @@ static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resour
 	return sum;
 }
 
-/* The state file has no claims. So a new group must not take its word if the node's services had other resources than now. */
+/* A state file may be old. So a new group must not take its word if the node's services had other resources than it says. */
 uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
 {
 	return digest_of(rg, nodeid, true);
@@ -100,9 +101,7 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 	}
 	if (first && e->failed)
 		s->last_owner = e->nodeid;
-	rg_ids_add(&s->left_at, e->nodeid);
-	if (e->failed)
-		rg_ids_add(&s->lost_at, e->nodeid);
+	rg_ledger_apply(s, e->nodeid, e->failed ? RG_L_STOP_FAILED : RG_L_RECORD);
 	rg_svc_answer(rg, s, e->failed ? RG_EABORT : RG_EFROZEN, s->why);
 }
 
@@ -127,6 +126,7 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 		at->left_behind = at->left_behind || !e->failed;
 		note(rg, s, e, rg_node_name(rg, from));
 	}
+	rg_claims_restore(rg, from, m);
 	if (rg_decisions_merge(rg, &m->decisions, false) < 0)
 		rg->stats.bad_messages++;
 }
@@ -134,9 +134,9 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 bool rg_noted_at(const struct rg *rg, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg->cluster.svcs[i]->noted && rg_ids_has(&rg->cluster.svcs[i]->left_at, nodeid))
+		if (rg->cluster.svcs[i]->noted && rg_ledger_has(rg->cluster.svcs[i], nodeid, RG_UNATTENDED))
 			return true;
-	return false;
+	return rg_has(&rg->cluster, RG_F_LEDGER) && rg_claims_on(&rg->cluster.claims, nodeid);
 }
 
 static bool inherits(const Hawser__RgMessage *m, const struct rg_svc *s)
@@ -158,6 +158,22 @@ static void over(struct rg *rg, struct rg_svc *s)
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is stopped where it was left running");
 }
 
+static void settle_noted(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool runs_on)
+{
+	uint32_t next;
+
+	rg_ledger_apply(s, nodeid, RG_L_ATTENDED);
+	/* The files that name other nodes are older than this one's report. */
+	while ((next = rg_ledger_first(s, RG_UNATTENDED, 0)) && runs_on)
+		rg_ledger_apply(s, next, RG_L_ATTENDED);
+	if (runs_on)
+		s->noted = false;
+	else if (!next)
+		over(rg, s);
+	else if (s->owner == nodeid)
+		rg_svc_apply(rg, s, RG_E_FOUND, next, "it was left running there, according to another node's state file");
+}
+
 void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	n->known_off = rg->cluster.maintenance && !n->present;
@@ -166,23 +182,17 @@ void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		rg_ids_del(&s->lost_at, n->nodeid);
-		if (!s->noted && s->owner == n->nodeid &&
-			rg_is_left_alone(s) && !inherits(m, s)) {
+		if (rg_has(&rg->cluster, RG_F_LEDGER) && s->state == RG_FAILED && !s->noted && inherits(m, s))
+			continue;
+		rg_ledger_apply(s, n->nodeid, RG_L_DOWN);
+		if (s->noted && rg_ledger_has(s, n->nodeid, RG_UNATTENDED)) {
+			settle_noted(rg, s, n->nodeid, inherits(m, s));
+		} else if (!s->noted && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
 			rg_svc_want(s, RG_W_RECOVER);
-			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
+			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more",
+				rg_node_name(rg, n->nodeid));
 		}
-		if (!s->noted || !rg_ids_has(&s->left_at, n->nodeid))
-			continue;
-		if (inherits(m, s)) {
-			s->noted = false;
-			s->left_at.n = 0;
-			continue;
-		}
-		rg_ids_del(&s->left_at, n->nodeid);
-		if (!s->left_at.n)
-			over(rg, s);
-		else if (s->owner == n->nodeid)
-			rg_svc_apply(rg, s, RG_E_FOUND, s->left_at.id[0], "it was left running there, according to another node's state file");
+		if (m && rg_may_be_active_on(s, n->nodeid))
+			rg_ledger_apply(s, n->nodeid, RG_L_ACQUIRE);
 	}
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 /* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
 static const uint32_t kind_since[RG_NMSGS] = {
@@ -66,6 +67,8 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 
 void rg_proto_view(struct rg *rg, uint32_t version)
 {
+	if (!rg_has(&rg->cluster, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
+		rg_v7_ledger_upgrade(&rg->cluster);
 	rg->cluster.group_version = version;
 	rg_probes_resend(rg);
 	rg_answers_view(rg);

@@ -23,7 +23,7 @@ static void rename_service(void *ctx, const struct rg_policy *old, const struct 
 {
 	struct rg *rg = ctx;
 	struct rg_svc *s = rg_svc_find(&rg->cluster, old->name), *namesake = rg_svc_find(&rg->cluster, now->name);
-	struct rg_claims *claims = &rg->cluster.claims;
+	struct rg_entries *claims = &rg->cluster.claims;
 
 	if (!s || (namesake && !rg_svc_is_over(namesake)))
 		return;
@@ -38,6 +38,6 @@ static void rename_service(void *ctx, const struct rg_policy *old, const struct 
 
 void rg_rename_services(struct rg *rg, const struct rg_rm *next)
 {
-	if (rg->cluster.rm && rg_renames(rg->cluster.rm, next, rename_service, rg) < 0)
+	if (rg->cluster.rm && rg_renames(rg->cluster.rm, next, rg->cluster.group_version, rename_service, rg) < 0)
 		rg->error = -ENOMEM;
 }

@@ -50,7 +50,7 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 
 void rg_search_disks(struct rg *rg, struct rg_svc *s)
 {
-	s->was_unmanaged = rg_gains_disk(NULL, s->policy);
+	s->was_unmanaged = rg_gains_disk(NULL, s->policy, rg->cluster.group_version);
 	rg_plan_answers(rg, s);
 }
 
@@ -106,7 +106,7 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 		/* The other resources of the service are not there, and the guest must not be ended for that. */
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its guest runs on %s, without the rest of the service", node);
 		s->last_owner = n->nodeid;
-		rg_svc_left_at(s, n->nodeid);
+		rg_ledger_apply(s, n->nodeid, RG_L_STOP_FAILED);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }

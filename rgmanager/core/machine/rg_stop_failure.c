@@ -29,7 +29,7 @@ static const char *why_not_fenced(const struct rg_cluster *c, const struct rg_sv
 		return "the service was to stay stopped";
 	if (!c->quorate || c->locked || rg_switched_off(c))
 		return "no service may start now";
-	if (s->left_at.n != 1)
+	if (rg_ledger_nodes(s, RG_UNATTENDED).n != 1)
 		return "it may be active on another node too";
 	if (!rg_rm_has_fencing(c->rm, nodeid))
 		return "the node has no fence device";
@@ -48,7 +48,7 @@ void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, boo
 	const char *why_not;
 
 	/* The fencing that another service has asked for ends this one too. */
-	if (rg_is_to_be_fenced(&rg->cluster, nodeid) && was_to_start_again(s) && s->left_at.n == 1)
+	if (rg_is_to_be_fenced(&rg->cluster, nodeid) && was_to_start_again(s) && rg_ledger_nodes(s, RG_UNATTENDED).n == 1)
 		s->fence_at = nodeid;
 	if (s->fence_at || !s->policy || !s->policy->stop_failure_fences)
 		return;

@@ -64,7 +64,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->was_unmanaged = false;
 	rg_route_begin(s, RG_W_STOPPED);
 	rg_route_forget_migration(s);
-	s->init_wait.n = s->late.n = s->left_at.n = s->lost_at.n = s->found_at.n = s->n_lacks = 0;
+	s->init_wait.n = s->late.n = s->holdings.n = s->found_at.n = s->n_lacks = 0;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
@@ -199,6 +199,33 @@ static enum clu_level note_level(struct rg *rg, const struct rg_svc *s, uint32_t
 									    : CLU_NOTICE;
 }
 
+void rg_svc_attend(struct rg_svc *s, uint32_t nodeid)
+{
+	rg_ledger_apply(s, nodeid, RG_L_ATTENDED);
+	if (s->lenient)
+		rg_ledger_apply(s, nodeid, RG_L_FORCE);
+}
+
+/* Before a transition. It releases nothing by itself: whoever has the proof does that. */
+static void update_ledger(const struct rg_cluster *c, struct rg_svc *s, enum rg_life_event event, enum rg_state next,
+	uint32_t owner)
+{
+	const struct rg_node *n = rg_node_find(c, owner);
+	bool stops_on = next == RG_STOPPING && (s->state == RG_FAILED || s->state == RG_STOPPING);
+
+	if (next != RG_FAILED && !(next == RG_STARTED && s->noted)) {
+		for (uint32_t id; !stops_on && (id = rg_ledger_first(s, RG_UNATTENDED, 0));)
+			rg_svc_attend(s, id);
+		s->noted = false;
+	}
+	/* rg_ledger_bars() has allowed the start, so the other holdings are released ones. */
+	if (event == RG_E_START)
+		s->holdings.n = 0;
+	/* The disable of a disabled service repeats a stop that was proven. */
+	if (n && n->present && event != RG_E_STOP_AGAIN)
+		rg_ledger_apply(s, owner, RG_L_ACQUIRE);
+}
+
 void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uint32_t owner, const char *fmt, ...)
 {
 	enum rg_state old = s->state, state;
@@ -220,16 +247,9 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	if (state == RG_STARTING) {
 		s->restarts = old == RG_RECOVERING ? s->restarts + 1 : 0;
 		s->flags &= ~RG_FLAG_PARTIAL;
-		s->lost_at.n = 0;
 		memset(s->needed, 0, sizeof(s->needed));
 	}
-	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
-		bool stops_on = state == RG_STOPPING && (old == RG_FAILED || old == RG_STOPPING);
-
-		if (!stops_on)
-			s->left_at.n = 0;
-		s->noted = false;
-	}
+	update_ledger(&rg->cluster, s, event, state, owner);
 	/* The text of an earlier failure there would pass for a refusal. */
 	if (state == RG_STARTED && (owner != old_owner || old != RG_STARTED))
 		rg_start_failure_set(rg, s, owner, "");
@@ -281,10 +301,10 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 	rg_route_clear(s);
 }
 
-void rg_svc_left_at(struct rg_svc *s, uint32_t nodeid)
+void rg_svc_unstopped(struct rg_svc *s, uint32_t nodeid)
 {
-	rg_ids_add(&s->left_at, nodeid);
-	rg_ids_add(&s->lost_at, nodeid);
+	rg_ledger_apply(s, nodeid, RG_L_STOP_FAILED);
+	rg_ledger_apply(s, s->moving, RG_L_STOP_FAILED);
 }
 
 void rg_svc_unfreeze(struct rg_svc *s)
@@ -299,13 +319,14 @@ void rg_svc_unfreeze(struct rg_svc *s)
 int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX])
 {
 	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP;
+	uint32_t unproven = rg_ledger_first(s, RG_UNPROVEN, 0);
 
 	why[0] = '\0';
-	if (stops && s->lost_at.n) {
-		const struct rg_node *n = rg_node_find(&rg->cluster, s->lost_at.id[0]);
+	if (stops && unproven) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, unproven);
 
 		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, %s", rg_state_name(s->state),
-			rg_node_name(rg, s->lost_at.id[0]),
+			rg_node_name(rg, unproven),
 			n && n->lost ? "which is lost and not fenced yet" : "where no stop has run");
 		return RG_EWARNING;
 	}

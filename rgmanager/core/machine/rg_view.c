@@ -13,22 +13,19 @@ static bool owns_something(const struct rg *rg, uint32_t nodeid)
 	return false;
 }
 
-static void set_lost(struct rg *rg, struct rg_node *n, bool lost)
+static void set_lost(struct rg *rg, struct rg_node *n, enum clu_left how)
 {
-	n->lost = lost;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (!lost)
-			rg_ids_del(&s->lost_at, n->nodeid);
-		else if (rg_may_be_active_on(s, n->nodeid))
-			rg_ids_add(&s->lost_at, n->nodeid);
-	}
+	n->lost = true;
+	n->lost_how = how;
+	n->lost_us = rg->wall_us;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_may_be_active_on(rg->cluster.svcs[i], n->nodeid))
+			rg_ledger_apply(rg->cluster.svcs[i], n->nodeid, RG_L_NODE_LOST);
 }
 
 static void settled(struct rg *rg, struct rg_node *n, const char *to, const char *why)
 {
-	set_lost(rg, n, false);
+	n->lost = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs && !n->answers; i++)
 		rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, RG_ACTIVE_THERE);
 	rg_peer(rg, n)->ask_ms = 0;
@@ -80,9 +77,7 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 	}
 	if (n->lost || (how == CLU_LEFT_PROCESS ? !owner : !was_here && !owner))
 		return;
-	set_lost(rg, n, true);
-	n->lost_how = how;
-	n->lost_us = rg->wall_us;
+	set_lost(rg, n, how);
 	/* What only this group knows is forgotten when its last member dies: fenced hears of it at once. */
 	rg_peer(rg, n)->ask_ms = rg->now_ms + (how == CLU_LEFT_PROCESS || !rg_fenced_will_deal(rg, n->nodeid) ? 0 : RG_ASK_FENCE_MS);
 	rg_note_node(rg, CLU_WARNING, "rg.lost", n->nodeid, "member", "lost",
@@ -107,7 +102,7 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 
 		rg_ids_del(&s->init_wait, l->nodeid);
 		if (s->moving == l->nodeid)
-			rg_ids_add(&s->lost_at, l->nodeid);
+			rg_ledger_apply(s, l->nodeid, RG_L_NODE_LOST);
 	}
 	rg_event_node(rg, n->nodeid, false, l->how == CLU_LEFT_CLEAN ||
 		(l->how == CLU_LEFT_PROCESS && !owns_something(rg, n->nodeid)));
@@ -179,9 +174,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 				"it came back from the other side of a split; nothing starts before it has stopped everything, or "
 				"is fenced");
 			if (!n->lost) {
-				set_lost(rg, n, true);
-				n->lost_how = CLU_LEFT_NODE;
-				n->lost_us = rg->wall_us;
+				set_lost(rg, n, CLU_LEFT_NODE);
 				rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 			}
 		}
@@ -202,7 +195,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		rg->conf_sent = 0;
 		rg->heartbeat.under_way = rg->claims_under_way = false;
 		rg->claims_checked = 0;
-		rg->ready_sent = rg->left.said = false;
+		rg->ready_sent = rg->ledger.said = false;
 	}
 	rg->admitted = true;
 }

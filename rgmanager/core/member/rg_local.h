@@ -61,8 +61,7 @@ struct rg_heard_resources {
 #define RG_RETRY_PAUSE_MS 5000u /* the first one */
 
 struct rg_retry {
-	uint64_t start_ms; /* when the start here began, or failed; 0: the service has been started since */
-	char disk_holder[RG_NAME_MAX]; /* the service whose mount on another node has barred that start; "": none did */
+	uint64_t start_ms; /* when the start here began, or failed; 0: none was tried since the service last ran */
 	unsigned attempts; /* that this node is still to ask for */
 	uint32_t pause_ms;
 	uint64_t not_before_ms;

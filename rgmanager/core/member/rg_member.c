@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "rg_member.h"
+#include "rg_v7.h"
 
 struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n)
 {
@@ -30,6 +31,14 @@ bool rg_is_lowest(const struct rg *rg)
 		if (rg->cluster.nodes[i].present && !rg_hangs(rg, &rg->cluster.nodes[i]))
 			return rg->cluster.nodes[i].nodeid == rg->self;
 	return false;
+}
+
+void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret)
+{
+	void *room = clu_buf_grow(ret, protobuf_c_message_get_packed_size(m));
+
+	if (room)
+		protobuf_c_message_pack(m, room);
 }
 
 void rg_send(struct rg *rg, Hawser__RgMessage *m)

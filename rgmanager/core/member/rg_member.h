@@ -22,26 +22,35 @@ struct rg_stats {
 	uint64_t stale_results, ignored, bad_messages;
 };
 
-/* The note on this node's disk (rg_left.c): `text` is what it shall hold. Generations: 0 is what was found there. */
-struct rg_keeper {
-	struct clu_buf text;
-	bool any; /* text names a service */
-	uint64_t drains; /* text knows the drained nodes as of this change */
-	bool said; /* told the group what it held before */
-	bool storing;
-	uint64_t gen, storing_gen, stored_gen, store_id;
-	uint64_t retry_ms; /* after a write that failed; 0: none has */
-	unsigned failures;
+enum rg_file_id {
+	RG_FILE_LEDGER,
+	RG_FILE_LEFT,
+	RG_FILE_DECISIONS,
+	RG_NFILES
+};
+
+/* rg_state_file.c */
+struct rg_file {
+	const char *path; /* NULL: it is not kept */
+	struct clu_buf content; /* what it holds, or is about to */
+	bool unstored, storing;
+	uint32_t pause_ms; /* after the last write; 0: that has not failed */
+	uint64_t retry_ms;
+};
+
+/* rg_ledger_file.c */
+struct rg_ledger_copy {
+	struct clu_buf packed; /* a message RG_M_LEFT */
+	size_t summary_len; /* its first part, which determines the rest */
+	uint64_t changes; /* rg.changes when it was made */
+	bool said; /* the group has been told what it held before */
 };
 
 /* This member's copy of all decisions, as a packed RgDecisions. */
 struct rg_decisions {
 	struct clu_buf copy;
-	struct clu_buf on_disk; /* what the file holds, or is about to */
 	bool from_disk; /* the copy is that of an earlier process */
 	bool stale; /* the records may have changed */
-	bool unstored, storing;
-	uint64_t retry_ms; /* after a write that failed; 0: none has */
 };
 
 struct rg_record {
@@ -124,7 +133,8 @@ struct rg {
 	char told_wait[RG_WHY_MAX]; /* why this node does not take part yet, as it was noted */
 	uint32_t told_unseen; /* the node of rg_unseen_services(), as it was noted */
 	uint64_t go_since_ms;
-	struct rg_keeper left;
+	struct rg_file files[RG_NFILES];
+	struct rg_ledger_copy ledger;
 	struct rg_decisions decisions;
 	struct rg_record record;
 	struct rg_sync_file sync;
@@ -160,6 +170,7 @@ struct rg {
 struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n);
 const char *rg_node_name(const struct rg *rg, uint32_t nodeid);
 bool rg_is_lowest(const struct rg *rg); /* of the members: speaks for all, where one must */
+void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret); /* appends; messages in a row unpack as one, with their lists joined */
 void rg_send(struct rg *rg, Hawser__RgMessage *m);
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);

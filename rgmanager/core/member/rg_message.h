@@ -16,7 +16,7 @@ enum rg_msg_kind {
 	RG_M_LEAVING, /* the sender shuts down */
 	RG_M_GO, /* do not wait longer for members that are not ready */
 	RG_M_INITED, /* the sender has stopped a newly configured service once, or could not (failed) */
-	RG_M_LEFT, /* what the sender's disk says that others have left running (rg_left.c) */
+	RG_M_LEFT, /* what the sender's disk says that others have left running (rg_ledger_file.c) */
 	RG_M_KEPT, /* what this node leaves running stands on the sender's disk */
 	RG_M_LACKS, /* services that the sender cannot run for want of an agent (rg_lack.c) */
 	RG_M_ALIVE, /* the sender's loop goes round (rg_alive.c) */
@@ -65,11 +65,5 @@ enum rg_outcome {
 	RG_O_REFUSED, /* a resource refuses the new definition; without a reason: not any more */
 	RG_NOUTCOMES
 };
-
-/* rg_wire.c */
-void rg_wire_put_flag(Hawser__RgMessage *m); /* before a message is sent */
-void rg_wire_take_flag(Hawser__RgMessage *m); /* before a message is applied */
-uint32_t rg_wire_home(const struct rg_svc *s);
-void rg_wire_take_home(struct rg_svc *s, uint32_t home);
 
 #endif

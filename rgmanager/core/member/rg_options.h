@@ -14,7 +14,10 @@ struct rg_definition_record {
 
 struct rg_options {
 	bool no_init_stop; /* -N: do not stop at the start what the others know as frozen here */
-	const char *left_path; /* note of services left alone elsewhere; NULL: none is kept. Not copied. */
+	const char *ledger_path; /* what nodes without rgmanager hold (rg_ledger_file.c); NULL: no file is kept. Not copied. */
+	const void *ledger; /* its content, as rg_ledger_check() accepts it */
+	size_t ledger_len; /* 0: there is no file */
+	const char *left_path; /* the same for earlier releases; NULL: none is kept. Not copied. */
 	const void *left; /* its content, "" when there is none; as rg_left_check() likes it */
 	size_t left_len;
 	const char *decisions_path; /* disabled and frozen services (rg_decision.c); NULL: no file is kept. Not copied. */

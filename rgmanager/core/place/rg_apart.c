@@ -53,7 +53,7 @@ static bool may_displace(const struct rg_cluster *c, const struct rg_svc *s, uin
 
 static bool gives_way(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid)
 {
-	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !o->left_at.n && precedes(c, s, o) && !rg_frozen_dependent(c, o) &&
+	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !rg_ledger_first(o, RG_UNATTENDED, 0) && precedes(c, s, o) && !rg_frozen_dependent(c, o) &&
 	       may_displace(c, s, nodeid);
 }
 

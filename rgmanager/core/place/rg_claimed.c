@@ -5,10 +5,10 @@
 #include "rg_rules_priv.h"
 
 struct search {
-	const struct rg_claims *claims;
+	const struct rg_entries *claims;
 	const char *svc;
 	uint32_t nodeid;
-	const struct rg_claim *found;
+	const struct rg_entry *found;
 };
 
 static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
@@ -16,42 +16,42 @@ static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 	struct search *q = ctx;
 
 	for (unsigned i = 0; i < q->claims->n && !q->found; i++) {
-		const struct rg_claim *e = &q->claims->list[i];
+		const struct rg_entry *e = &q->claims->list[i];
 		/* What may run on several nodes is claimed for one node only. */
 		bool counts = e->nodeid == q->nodeid ? strcmp(e->svc, q->svc) != 0 : sharing != RG_SHARED;
 
-		if (counts && rg_identities_overlap(e->identity, identity))
+		if (counts && clu_res_identities_overlap(e->identity, identity))
 			q->found = e;
 	}
 	return q->found;
 }
 
 /* A disk that has left cluster.conf may have come back under another name, in the same update or a later one. */
-static const struct rg_claim *may_be_new_disk(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+static const struct rg_entry *may_be_new_disk(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < c->claims.n; i++) {
-		const struct rg_claim *e = &c->claims.list[i];
+		const struct rg_entry *e = &c->claims.list[i];
 
 		if (s->disk_since >= e->since && (e->nodeid != nodeid || strcmp(e->svc, s->name) != 0) &&
-			rg_is_unlisted_disk(c->rm, e->identity))
+			rg_is_unlisted_disk(c->rm, c->group_version, e->identity))
 			return e;
 	}
 	return NULL;
 }
 
-const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+const struct rg_entry *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	struct search q = { &c->claims, s->name, nodeid, NULL };
 
 	if (c->claims.n)
-		(void)rg_identities(s->policy, is_claimed, &q);
+		(void)rg_identities(s->policy, c->group_version, is_claimed, &q);
 	return q.found || !s->disk_since || !s->policy ? q.found : may_be_new_disk(c, s, nodeid);
 }
 
 /* A holder that runs on until it gets another resource keeps its own claims just as long. */
-const struct rg_claim *rg_lasting_claim(const struct rg_cluster *c, const struct rg_claim *e)
+const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e)
 {
-	for (unsigned i = 0; e && i < c->claims.n; i++) {
+	for (unsigned i = 0; e && i <= c->claims.n; i++) {
 		const struct rg_svc *o = rg_svc_find(c, e->svc);
 
 		if (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner))
@@ -61,7 +61,7 @@ const struct rg_claim *rg_lasting_claim(const struct rg_cluster *c, const struct
 	return NULL;
 }
 
-bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
+bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e)
 {
 	return rg_lasting_claim(c, e);
 }
@@ -85,7 +85,7 @@ bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 	const struct rg_svc *o = s;
 
 	for (unsigned i = 0; i < c->claims.n; i++) {
-		const struct rg_claim *e = rg_claim_against(c, o, o->owner);
+		const struct rg_entry *e = rg_claim_against(c, o, o->owner);
 
 		if (!e || rg_claim_lasts(c, e))
 			return false;
@@ -94,14 +94,6 @@ bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 			return o == s;
 	}
 	return false;
-}
-
-void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret)
-{
-	clu_buf_printf(ret, "%s to be stopped on %s, where it was a part of %s", e->identity, rg_cluster_node_name(c, e->nodeid),
-		e->svc);
-	if (rg_is_unlisted_disk(c->rm, e->identity))
-		clu_buf_str(ret, "; a new device of this service may be the same disk");
 }
 
 const char *rg_refusal(const struct rg_svc *s)

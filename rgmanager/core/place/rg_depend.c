@@ -113,13 +113,11 @@ const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct 
 	return NULL;
 }
 
-static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
-
 /* A frozen service is left alone by the services that it needs, except by one that has its storage. */
 static bool uses_storage_of(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
 {
 	return o != s && o->owner == s->owner && (!s->policy || s->policy->has_storage) &&
-	       stops_first(c, o, s);
+	       rg_stops_first(c, o, s);
 }
 
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
@@ -237,7 +235,7 @@ static bool needs_at_all(const struct rg_cluster *c, const struct rg_svc *s, con
 }
 
 /* In a loop the stops would wait for each other, so only dependencies on instances count there. Those form no loop. */
-static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
+bool rg_stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
 {
 	bool has_needs = (o->policy && o->policy->related) || *o->needed[RG_NEED_DEPEND] || *o->needed[RG_NEED_WITH];
 	unsigned steps = 0;
@@ -252,7 +250,7 @@ const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const str
 	while (*at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (o != s && stops_first(c, o, s))
+		if (o != s && rg_stops_first(c, o, s))
 			return o;
 	}
 	return NULL;
@@ -274,7 +272,7 @@ const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struc
 	const struct rg_svc *o;
 
 	for (unsigned at = 0; (rg_state_active(s->state) || s->state == RG_FAILED) && (o = rg_next_to_stop_first(c, s, &at));)
-		if (o->state == RG_FAILED && rg_ids_has(&o->left_at, nodeid))
+		if (o->state == RG_FAILED && rg_ledger_has(o, nodeid, RG_UNATTENDED))
 			return o;
 	return NULL;
 }

@@ -120,6 +120,7 @@ const char *rg_why_not_text(enum rg_why_not why)
 		[RG_NO_INSTANCE] = "has no started instance of the service that it depends on",
 		[RG_NOT_IN_SYNC] = "has no standby that is in sync",
 		[RG_FORMER] = "waits for the stop of the service as it was defined before",
+		[RG_HELD] = "cannot have a resource that another service holds elsewhere; stop that one first",
 		[RG_DISPLACES] = "has a service that would have to give way",
 		[RG_NO_FOLLOWER] = "cannot run a service that must run with it",
 	};
@@ -138,6 +139,7 @@ enum rg_bar rg_why_not_bar(enum rg_why_not why)
 		[RG_FORMER] = RG_BAR_SERVICES,
 		[RG_NOT_IN_SYNC] = RG_BAR_NODE,
 		[RG_NO_AGENT] = RG_BAR_NODE,
+		[RG_HELD] = RG_BAR_NODE,
 		[RG_WOULD_FAIL] = RG_BAR_NODE,
 		[RG_LESS_ABLE] = RG_BAR_PREFERENCE,
 		[RG_UNHEALTHY] = RG_BAR_NODE,

@@ -34,6 +34,7 @@ enum rg_why_not {
 	RG_NOT_IN_SYNC,		/* its copy does not suit replication= or standby_of=; rg_place.other has the words */
 	RG_WOULD_FAIL,		/* the service runs, and is expected to fail there; rg_place.other has the reason */
 	RG_LESS_ABLE,		/* another node has given a better answer; the same */
+	RG_HELD,		/* another service holds one of its resources on another node */
 	RG_NWHY
 };
 

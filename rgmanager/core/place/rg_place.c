@@ -151,6 +151,7 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 	count_paused(c, s, places);
 	rg_colocate(c, s, places, c->n_nodes);
 	rg_place_instances(c, s, places);
+	rg_place_by_holders(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
 	rg_place_by_copies(c, s, places);
 	rg_place_by_answers(c, s, places);
@@ -178,6 +179,8 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 		clu_buf_str(ret, q->other);
 	else if (q->why == RG_WOULD_FAIL || q->why == RG_LESS_ABLE)
 		clu_buf_printf(ret, "%s: %s", rg_why_not_text(q->why), q->other);
+	else if (q->why == RG_HELD)
+		clu_buf_printf(ret, "cannot have a resource that %s holds on another node", q->other);
 	else if (q->why == RG_FORMER)
 		clu_buf_printf(ret, "waits for the stop of %s, as it was defined before", q->other);
 	else
@@ -283,15 +286,16 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what)
 {
 	const struct rg_svc *first = rg_reserved_for(c, s, nodeid), *awaited = first ? NULL : rg_instance_awaited(c, s);
-	const struct rg_claim *claim = first || awaited ? NULL : rg_claim_against(c, s, nodeid);
+	struct rg_entry entry;
+	bool barred = !first && !awaited && rg_ledger_bars(c, s, nodeid, &entry);
 
 	if (first && what)
 		clu_buf_printf(what, "%s to be placed, which has the better exclusive rank", first->name);
 	if (awaited && what)
 		clu_buf_printf(what, "%s to be started, whose node is its best place", awaited->name);
-	if (claim && what)
-		rg_claim_text(c, claim, what);
-	return first || awaited || claim || rg_apart_waits(c, s, nodeid, what);
+	if (barred && what)
+		rg_entry_text(c, &entry, what);
+	return first || awaited || barred || rg_apart_waits(c, s, nodeid, what);
 }
 
 bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)

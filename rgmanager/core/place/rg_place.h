@@ -106,6 +106,7 @@ const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct 
 const char *rg_need(const struct rg_svc *s, enum rg_need need); /* a service that it cannot run without; "": none */
 /* Does the stop of s on its owner wait for o, one of the following, on another node? */
 bool rg_stops_first_elsewhere(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
+bool rg_stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s); /* o needs s */
 /* The services that a node must have stopped before it stops s. */
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 
@@ -122,16 +123,23 @@ bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a 
 
 bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
 
+/* The ledger (rg_holders.c) */
+/* S1: does an entry keep the service from starting on the node? ret gets the first one. */
+bool rg_ledger_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct rg_entry *ret);
+void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct clu_buf *ret); /* what is waited for */
+/* A service that shares a resource with it speaks against the node: for a move by a rule, and for one by a command. */
+bool rg_is_held_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+bool rg_moves_alone_in_vain(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+
 /* Claims (rg_claimed.c) */
 /* A service that is not started, and without which s cannot start; NULL: none. */
 const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct rg_svc *s);
 /* A claim on a resource of the service that keeps it from starting that on the node; NULL: none. */
-const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+const struct rg_entry *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* The claim that an operator must end before e can end: e itself, or one that its holder waits for. NULL: none. */
-const struct rg_claim *rg_lasting_claim(const struct rg_cluster *c, const struct rg_claim *e);
-bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e); /* no stop is to be expected; accepts NULL */
+const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e);
+bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e); /* no stop is to be expected; accepts NULL */
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* started services wait in a circle with it */
-void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret); /* what is waited for */
 bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s); /* no rule moves it: that would do harm */
 const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps its former definition; NULL: it does not */
 

@@ -31,6 +31,9 @@ bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 /* rg_claimed.c */
 void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 
+/* rg_holders.c */
+void rg_place_by_holders(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+
 /* rg_colocate.c */
 bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s); /* with= and apart= may concern it */
 void rg_keep_followers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);

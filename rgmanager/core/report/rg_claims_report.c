@@ -12,27 +12,30 @@ static bool may_run_next(const struct rg_local *l)
 	return l->op.kind == RG_OP_DELTA || l->next_may_run;
 }
 
-static void add(struct rg *rg, struct rg_claims *own, const char *identity, const char *svc)
+static void add(struct rg *rg, struct rg_entries *own, const char *identity, const char *svc)
 {
 	if (rg_claims_add(own, identity, svc, rg->self, 0) < 0)
 		rg->error = -ENOMEM;
 }
 
-static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree, struct rg_claims *own)
+static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree, struct rg_entries *own)
 {
-	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i)) {
+		if (i->v7_identity && rg_has_left(rg, s, i->v7_identity))
+			add(rg, own, i->v7_identity, s->name);
 		if (i->identity && rg_has_left(rg, s, i->identity))
 			add(rg, own, i->identity, s->name);
+	}
 }
 
 /* COMPAT: what an earlier release has left may be missing from the service's tree. */
-static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
+static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_entries *own)
 {
 	const struct rg_local *l = s->local;
 	bool lacks_agent = l->tree_has_gaps && l->missing_agent.len;
 
 	for (unsigned k = 0; k < rg->cluster.claims.n && (l->init_failed || lacks_agent); k++) {
-		const struct rg_claim *e = &rg->cluster.claims.list[k];
+		const struct rg_entry *e = &rg->cluster.claims.list[k];
 
 		if (rg_first_stop_missed(rg, s, e) || (lacks_agent && e->nodeid == rg->self && !strcmp(e->svc, s->name)))
 			add(rg, own, e->identity, e->svc);
@@ -40,17 +43,17 @@ static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *
 }
 
 /* What an update gave a frozen service is in none of its trees once another update takes it. An operator may have started it. */
-static void add_frozen(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
+static void add_frozen(struct rg *rg, const struct rg_svc *s, struct rg_entries *own)
 {
 	for (unsigned k = 0; k < rg->cluster.claims.n && s->owner == rg->self && rg_is_left_alone(s); k++) {
-		const struct rg_claim *e = &rg->cluster.claims.list[k];
+		const struct rg_entry *e = &rg->cluster.claims.list[k];
 
-		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) && !rg_names_identity(s->policy, e->identity, NULL))
+		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) && !rg_names_identity(s->policy, RG_PROTO_MAX, e->identity, NULL))
 			add(rg, own, e->identity, e->svc);
 	}
 }
 
-static void find_own(struct rg *rg, struct rg_claims *own)
+static void find_own(struct rg *rg, struct rg_entries *own)
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
 		const struct rg_svc *s = rg->cluster.svcs[k];
@@ -66,20 +69,11 @@ static void find_own(struct rg *rg, struct rg_claims *own)
 	}
 }
 
-static unsigned count_known(const struct rg *rg)
-{
-	unsigned n = 0;
-
-	for (unsigned k = 0; k < rg->cluster.claims.n; k++)
-		n += rg->cluster.claims.list[k].nodeid == rg->self;
-	return n;
-}
-
 void rg_say_claims(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct rg_claims own = { 0 };
-	unsigned known = count_known(rg);
+	struct rg_entries own = { 0 };
+	unsigned known = rg_claims_on(&rg->cluster.claims, rg->self);
 	bool same;
 
 	if (!rg->admitted || !rg->cluster.rm || rg->exiting || rg->claims_under_way ||

@@ -6,6 +6,11 @@
 #include "clu_core.h"
 #include "rgmanager.pb-c.h"
 
+#define RG_LEDGER_FILE "rgmanager.ledger"
+#define RG_LEDGER_MAX (2048u * 1024) /* bytes of such a file */
+int rg_ledger_check(const void *data, size_t len); /* 0 or -EBADMSG */
+
+#define RG_LEFT_ENTRIES 8192u /* services and drained nodes in either file */
 #define RG_LEFT_FILE "rgmanager.left"
 #define RG_LEFT_MAX (1024u * 1024) /* bytes of such a file */
 

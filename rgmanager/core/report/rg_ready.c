@@ -205,6 +205,16 @@ static void note_progress(struct rg *rg)
 		rg->saw_work = rg->cluster.nodes[i].ready;
 }
 
+/* A node that regains quorum gets ready without first stops. What has failed to stop before may still be active then. */
+static bool keeps(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+
+	if (s->state == RG_FAILED && !s->noted && rg_may_hold_tree(l))
+		return true;
+	return l->inherited || (l->active && rg_is_left_alone(s) && s->owner == rg->self);
+}
+
 /*
  * This node takes part when it has the cluster's configuration, belongs to a quorate
  * cluster and to the fence domain, nobody waits to be fenced (a daemon that is
@@ -243,7 +253,7 @@ void rg_say_ready(struct rg *rg)
 
 		if (s->local->init_failed && !s->gone)
 			m.failed[m.n_failed++] = s->name;
-		if (s->local->inherited || (s->local->active && rg_is_left_alone(s) && s->owner == rg->self))
+		if (keeps(rg, s))
 			m.inherits[m.n_inherits++] = s->name;
 	}
 	rg->ready_sent = true;

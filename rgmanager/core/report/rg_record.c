@@ -13,7 +13,7 @@
 #include "rg_report_priv.h"
 
 #define HEAD "hawser history 1\n"
-#define STORE_ID (1ull << 62) /* rg_left.c counts its own from 1 */
+#define STORE_ID (1ull << 62) /* rg_state_file.c counts its own from 1 */
 #define COUNT_MS 5000u /* what changes without a transition is noticed so soon */
 #define QUIET_MS 10000u /* no write competes with a failover for the disk */
 #define PERIOD_MS 600000u

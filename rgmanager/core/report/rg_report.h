@@ -25,9 +25,7 @@ uint64_t rg_conf_deadline(const struct rg *rg);
 
 /* rg_decision_file.c */
 int rg_decisions_init(struct rg *rg, const void *data, size_t len);
-int rg_decisions_durable(const struct rg *rg); /* 0: the file is up to date; -EINPROGRESS; -EIO: the last write failed */
-int rg_left_durable(const struct rg *rg); /* the same for RG_LEFT_FILE */
-bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
+int rg_decisions_durable(const struct rg *rg); /* as rg_file_durable() */
 
 /* rg_failback.c */
 void rg_say_failback(struct rg *rg);
@@ -46,10 +44,9 @@ void rg_probes_act(struct rg *rg);
 uint64_t rg_probes_deadline(const struct rg *rg);
 bool rg_probe_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 
-/* rg_left.c */
-void rg_left_act(struct rg *rg); /* says what the disk holds, brings the disk up to date */
-void rg_left_stored(struct rg *rg, const struct clu_stored *st);
-uint64_t rg_left_deadline(const struct rg *rg);
+/* rg_ledger_file.c */
+int rg_ledger_init(struct rg *rg, const struct rg_options *opt); /* 0 or a negative errno */
+void rg_ledger_act(struct rg *rg); /* sends what the files hold, and brings them up to date */
 
 /* rg_quorum_report.c */
 void rg_on_quorum(struct rg *rg, const struct clu_quorum *q);
@@ -95,6 +92,12 @@ uint64_t rg_shutdown_deadline(const struct rg *rg);
 /* rg_slow.c */
 /* Which agent the service waits for, since when, and how long at most; false when for none that takes long. */
 bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret);
+
+/* rg_state_file.c */
+void rg_files_act(struct rg *rg);
+uint64_t rg_files_deadline(const struct rg *rg);
+void rg_file_stored(struct rg *rg, const struct clu_stored *st);
+int rg_file_durable(const struct rg *rg, enum rg_file_id id); /* 0: it is up to date; -EINPROGRESS; -EIO: the last write failed */
 
 /* rg_sync_file.c */
 int rg_sync_file_init(struct rg *rg, const void *data, size_t len); /* 0 or -ENOMEM */

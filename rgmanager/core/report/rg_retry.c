@@ -28,11 +28,9 @@ static const char *new_chance(const struct rg *rg, const struct rg_svc *s)
 
 	if (r->attempts)
 		return "a link is back that was down when its start failed";
-	if (r->start_ms && !rg_disk_was_released(rg, s))
+	if (r->start_ms || rg_rate(&rg->cluster, s, rg->self, &fit) == RG_ILLEGAL || fit != RG_FITS || !rg_disks_are_free(rg, s))
 		return NULL;
-	if (rg_rate(&rg->cluster, s, rg->self, &fit) == RG_ILLEGAL || fit != RG_FITS)
-		return NULL;
-	return r->start_ms ? "no other node has its disk any more" : "a node that has not tried it has room";
+	return "a node that has not tried it has room";
 }
 
 static void send_retry(struct rg *rg, struct rg_svc *s, const char *why)

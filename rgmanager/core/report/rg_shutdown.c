@@ -23,7 +23,7 @@ bool rg_nothing_here(struct rg *rg)
 static bool is_unheard_leftover(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
-	bool heard = s->local->excused || (s->state == RG_FAILED && rg_ids_has(&s->left_at, rg->self));
+	bool heard = s->local->excused || (s->state == RG_FAILED && rg_ledger_has(s, rg->self, RG_UNATTENDED));
 
 	return s->local->active && s->local->stop_failed && me && !me->ready && !heard;
 }

@@ -75,7 +75,7 @@ static bool has_other_resources(const struct rg_local *l)
 static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 {
 	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
-	const struct rg_claim *claim = rg_claim_against(&rg->cluster, s, rg->self);
+	const struct rg_entry *claim = rg_claim_against(&rg->cluster, s, rg->self);
 
 	if (!frozen && claim && !rg_claim_lasts(&rg->cluster, claim)) {
 		raise_to(r, APPLYING);
@@ -95,7 +95,7 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 		clu_buf_printf(&r->text, "%s is frozen", frozen->name);
 	} else if (claim) {
 		clu_buf_str(&r->text, "it waits for ");
-		rg_claim_text(&rg->cluster, claim, &r->text);
+		rg_entry_text(&rg->cluster, claim, &r->text);
 	} else if (rg_start_blocker(rg, s)) {
 		clu_buf_str(&r->text, rg_start_blocker(rg, s)->why);
 	} else if (s->local->refusal.len || *s->local->lack) {

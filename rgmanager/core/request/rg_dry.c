@@ -61,10 +61,10 @@ static struct rg *copy_new(const struct rg *rg)
 	c->cluster.svcs = NULL;
 	c->cluster.n_svcs = c->cluster.room_svcs = 0;
 	c->cluster.by_name = NULL;
-	c->cluster.claims = (struct rg_claims){ 0 };
+	c->cluster.claims = (struct rg_entries){ 0 };
 	c->conf = NULL;
 	c->fence = NULL;
-	memset(&c->left, 0, sizeof(c->left));
+	memset(c->files, 0, sizeof(c->files));
 	memset(&c->decisions, 0, sizeof(c->decisions));
 	memset(&c->record, 0, sizeof(c->record));
 	c->dry_run = true;
@@ -75,7 +75,7 @@ static struct rg *copy_new(const struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs && c->out && !c->error; i++)
 		(void)copy_service(c, rg->cluster.svcs[i]);
 	for (unsigned i = 0; i < rg->cluster.claims.n && !c->error; i++) {
-		const struct rg_claim *e = &rg->cluster.claims.list[i];
+		const struct rg_entry *e = &rg->cluster.claims.list[i];
 
 		c->error = rg_claims_add(&c->cluster.claims, e->identity, e->svc, e->nodeid, e->since);
 	}

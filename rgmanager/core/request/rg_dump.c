@@ -3,8 +3,10 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "rg_request_priv.h"
+#include "rg_v7.h"
 
 static void dump_ids(struct clu_buf *b, const char *name, const struct rg_ids *ids)
 {
@@ -18,6 +20,7 @@ static void dump_ids(struct clu_buf *b, const char *name, const struct rg_ids *i
 static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 {
 	const struct rg_local *l = s->local;
+	const struct rg_ids left = rg_ledger_nodes(s, RG_UNATTENDED);
 
 	clu_buf_printf(b, "service %s state=%s owner=%u last_owner=%u restarts=%u flags=%u txn=%" PRIu64
 		" want=%d target=%u moving=%u home=%u armed=%d gone=%d verb=%d", s->name, rg_state_name(s->state), s->owner, s->last_owner,
@@ -43,10 +46,29 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 		dump_ids(b, "in_sync", &s->sync->record.set);
 		dump_ids(b, "former", &s->sync->record.former);
 	}
-	dump_ids(b, s->noted ? "noted_at" : "left_at", &s->left_at);
+	dump_ids(b, s->noted ? "noted_at" : "left_at", &left);
 	clu_buf_printf(b, " why=\"%s\"\n", s->why);
 	clu_buf_printf(b, "local %s active=%d inited=%d stop_failed=%d op=%d step=%u/%u child=%" PRIu64 " fault=\"%s\"\n", s->name,
 		l->active, l->inited, l->stop_failed, l->op.kind, l->op.at, l->op.plan.n, l->op.child, clu_buf_text(&l->fault));
+}
+
+static void dump_entry(struct rg_entry e, struct clu_buf *b)
+{
+	clu_buf_printf(b, "ledger %s node=%u service=%s %s\n", e.identity, e.nodeid, e.svc, rg_certainty_name(e.certainty));
+}
+
+static void dump_ledger(const struct rg_cluster *c, struct clu_buf *b)
+{
+	for (unsigned k = 0; k < c->n_svcs; k++) {
+		const struct rg_svc *s = c->svcs[k];
+		struct rg_inst *tree = s->local->next ? s->local->next : s->local->tree;
+
+		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+			for (unsigned n = 0; n < s->holdings.n && (i->identity || i == tree); n++)
+				dump_entry(rg_ledger_entry(s, s->holdings.nodeid[n], i->identity ? i->identity : s->name), b);
+	}
+	for (unsigned k = 0; k < c->claims.n; k++)
+		dump_entry(c->claims.list[k], b);
 }
 
 void rg_dump(const void *core, struct clu_buf *ret)
@@ -65,9 +87,9 @@ void rg_dump(const void *core, struct clu_buf *ret)
 	}
 	if (rg->cluster.maintenance)
 		clu_buf_printf(ret, "maintenance %s survey=%" PRIu64 "\n", rg_maintenance_name(rg->cluster.maintenance), rg->cluster.survey);
-	clu_buf_printf(ret, "note gen=%" PRIu64 " stored=%" PRIu64 " storing=%d said=%d failures=%u\n%s", rg->left.gen,
-		rg->left.stored_gen, rg->left.storing, rg->left.said, rg->left.failures,
-		clu_buf_text(&rg->left.text));
+	clu_buf_printf(ret, "note durable=%d said=%d\n%s", rg_file_durable(rg, RG_FILE_LEFT), rg->ledger.said,
+		clu_buf_text(&rg->files[RG_FILE_LEFT].content));
+	dump_ledger(&rg->cluster, ret);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		dump_service(rg->cluster.svcs[i], ret);
 		if (rg->cluster.svcs[i]->local->tree)
@@ -122,6 +144,16 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 	return n;
 }
 
+static void fill_left_at(struct rg *rg, struct rg_ids nodes, Hawser__RgServiceInfo *o)
+{
+	o->left_at = nodes.n ? malloc(sizeof(nodes.id)) : NULL;
+	o->n_left_at = o->left_at ? nodes.n : 0;
+	if (o->left_at)
+		memcpy(o->left_at, nodes.id, sizeof(nodes.id));
+	else if (nodes.n)
+		rg->error = -ENOMEM;
+}
+
 /*
  * Frozen, and its node is no member: it is shown as stopped, though the state that all share says "started" until it is
  * unfrozen. A node that has left in order may still run it. True: told so.
@@ -139,8 +171,7 @@ static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgService
 		clu_buf_printf(&wait, "rgmanager to be started on %s: it may still run there", rg_node_name(rg, s->owner));
 		clu_remedy_add(&remedy, CLU_DO_FENCE, rg_node_name(rg, s->owner));
 		o->why = (char *)"it is frozen, and was left running on a node that has left the cluster";
-		o->left_at = (uint32_t *)&s->owner;
-		o->n_left_at = 1;
+		fill_left_at(rg, (struct rg_ids){ 1, { s->owner } }, o);
 	} else {
 		clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
 		clu_remedy_add(&remedy, CLU_DO_UNFREEZE, s->name);
@@ -168,7 +199,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->decision = decision.data ? decision.data : (char *)"";
 	o->name = (char *)s->name;
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
-	o->state = rg_lacked_everywhere(&rg->cluster, s) && !s->lost_at.n ? RG_FAILED : s->state;
+	o->state = rg_lacked_everywhere(&rg->cluster, s) && !rg_ledger_first(s, RG_UNPROVEN, 0) ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
 	o->removed = s->gone;
 	o->failures_in_a_row = rg_pause_ms(s) ? s->failures : 0;
@@ -180,13 +211,10 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && s->local->fault.len))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
-	if (rg_is_failed(s) || s->noted) {
-		o->left_at = (uint32_t *)s->left_at.id;
-		o->n_left_at = s->left_at.n;
-	} else if (s->state == RG_DISABLED || s->state == RG_STOPPED) {
-		o->left_at = (uint32_t *)s->lost_at.id;
-		o->n_left_at = s->lost_at.n;
-	}
+	if (rg_is_failed(s) || s->noted)
+		fill_left_at(rg, rg_ledger_nodes(s, RG_UNATTENDED), o);
+	else if (s->state == RG_DISABLED || s->state == RG_STOPPED)
+		fill_left_at(rg, rg_ledger_nodes(s, RG_UNPROVEN), o);
 	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
 	if (fill_frozen(rg, s, o))
@@ -202,6 +230,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 
 void rg_service_info_done(Hawser__RgServiceInfo *o)
 {
+	free(o->left_at);
 	if (*o->decision)
 		free(o->decision);
 	if (*o->wait)

@@ -55,7 +55,7 @@ static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 /* The answer promises that the decision outlives a power failure, unless it says otherwise. */
 static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
 {
-	int r = t->drains ? rg_left_durable(rg) : rg_decisions_durable(rg);
+	int r = t->drains ? rg_file_durable(rg, RG_FILE_LEFT) : rg_decisions_durable(rg);
 
 	if (r == -EINPROGRESS && rg->now_ms < t->deadline_ms)
 		return;
@@ -158,7 +158,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 			     verb == RG_V_UNFREEZE);
 	t->drains = verb == RG_V_DRAIN || verb == RG_V_UNDRAIN;
 	if (t->drains)
-		rg->left.retry_ms = 0; /* the file system may have been repaired */
+		rg->files[RG_FILE_LEFT].retry_ms = 0; /* the file system may have been repaired */
 	m.number = t->ticket;
 	rg_send(rg, &m);
 	a.ticket = t->ticket;

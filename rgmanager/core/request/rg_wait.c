@@ -72,10 +72,12 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_re
 /* Known from a disk only: it ends when each node where it may be active has said, or is known, to run nothing. */
 static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
-	for (unsigned i = 0; i < s->left_at.n; i++)
-		clu_buf_printf(wait, "%s%s", i ? ", " : "rgmanager to be started on ", rg_node_name(rg, s->left_at.id[i]));
+	const struct rg_ids left = rg_ledger_nodes(s, RG_UNATTENDED);
+
+	for (unsigned i = 0; i < left.n; i++)
+		clu_buf_printf(wait, "%s%s", i ? ", " : "rgmanager to be started on ", rg_node_name(rg, left.id[i]));
 	clu_buf_printf(wait, ": %s", s->why);
-	clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, s->left_at.id[0]));
+	clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, left.id[0]));
 }
 
 static void remedy_of_update(struct clu_remedy *remedy, const char *with, const char *name)
@@ -87,13 +89,14 @@ static void remedy_of_update(struct clu_remedy *remedy, const char *with, const 
 /* A disable runs the stop again, so the agent comes first. */
 static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct clu_remedy *remedy)
 {
+	const struct rg_ids left = rg_ledger_nodes(s, RG_UNATTENDED);
 	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false;
 
-	for (unsigned i = 0; i < s->left_at.n; i++) {
-		if (!rg_lack_at(s, s->left_at.id[i]))
+	for (unsigned i = 0; i < left.n; i++) {
+		if (!rg_lack_at(s, left.id[i]))
 			continue;
 		clu_buf_printf(&remedy->text, "%s %s", lacks ? " and" : "install the missing agent on",
-			rg_node_name(rg, s->left_at.id[i]));
+			rg_node_name(rg, left.id[i]));
 		lacks = true;
 	}
 	clu_buf_str(&remedy->text, lacks ? ", then " : "");
@@ -136,9 +139,9 @@ static void remedy_of_need(const struct rg *rg, const struct rg_svc *s, struct c
 }
 
 /* The command that lets the claim's holder stop the resource. */
-static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited, struct clu_remedy *remedy)
+static void remedy_of_claim(const struct rg *rg, const struct rg_entry *awaited, struct clu_remedy *remedy)
 {
-	const struct rg_claim *e = rg_lasting_claim(&rg->cluster, awaited);
+	const struct rg_entry *e = rg_lasting_claim(&rg->cluster, awaited);
 	const struct rg_svc *o = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 	const struct rg_node *n = e ? rg_node_find(&rg->cluster, e->nodeid) : NULL;
 
@@ -204,10 +207,10 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
-	const struct rg_claim *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
+	const struct rg_entry *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
 
 	if (claim) {
-		rg_claim_text(&rg->cluster, claim, wait);
+		rg_entry_text(&rg->cluster, claim, wait);
 		remedy_of_claim(rg, claim, remedy);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
@@ -220,6 +223,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 {
 	bool waiting = starts_by_itself(s);
 	struct clu_buf why_not = CLU_BUF_INIT;
+	uint32_t unproven = rg_ledger_first(s, RG_UNPROVEN, 0);
+	struct rg_entry entry;
 	char conf_wait[RG_WHY_MAX];
 
 	if (rg->cluster.maintenance && (waiting || s->noted)) {
@@ -275,10 +280,10 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (s->state == RG_STARTED && rg_form_waits(&rg->cluster, s, wait))
 		return true;
 	/* No remedy: clustat would offer it as the command that starts the service. */
-	if (!waiting && !rg_state_active(s->state) && s->lost_at.n) {
-		const struct rg_node *n = rg_node_find(&rg->cluster, s->lost_at.id[0]);
+	if (!waiting && !rg_state_active(s->state) && unproven) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, unproven);
 
-		clu_buf_printf(wait, "%s to be fenced%s: it may still be active there", rg_node_name(rg, s->lost_at.id[0]),
+		clu_buf_printf(wait, "%s to be fenced%s: it may still be active there", rg_node_name(rg, unproven),
 			n && n->lost ? "" : ", or its rgmanager to start anew");
 		return true;
 	}
@@ -328,8 +333,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
 		else if (!rg_start_waits(&rg->cluster, s, node, wait))
 			clu_buf_str(wait, "members that are getting ready");
-		else if (rg_claim_against(&rg->cluster, s, node))
-			remedy_of_claim(rg, rg_claim_against(&rg->cluster, s, node), remedy);
+		else if (rg_ledger_bars(&rg->cluster, s, node, &entry))
+			remedy_of_claim(rg, &entry, remedy);
 		clu_buf_free(&why_not);
 	}
 	return true;

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_cluster.h"
 
-#include <errno.h>
 #include <search.h>
 #include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 bool rg_has(const struct rg_cluster *c, enum rg_feature f)
@@ -162,47 +159,4 @@ const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid)
 	const struct rg_lack *e = rg_lack_find(s->start_failures, s->n_start_failures, nodeid);
 
 	return e ? e->why : NULL;
-}
-
-const struct rg_claim *rg_claims_find(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < claims->n; i++) {
-		const struct rg_claim *e = &claims->list[i];
-
-		if (e->nodeid == nodeid && !strcmp(e->svc, svc) && !strcmp(e->identity, identity))
-			return e;
-	}
-	return NULL;
-}
-
-int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid, uint64_t since)
-{
-	struct rg_claim *e;
-
-	if (rg_claims_find(claims, identity, svc, nodeid))
-		return 0;
-	e = realloc(claims->list, (claims->n + 1) * sizeof(*e));
-	if (!e)
-		return -ENOMEM;
-	claims->list = e;
-	e += claims->n++;
-	snprintf(e->identity, sizeof(e->identity), "%s", identity);
-	snprintf(e->svc, sizeof(e->svc), "%s", svc);
-	e->nodeid = nodeid;
-	e->since = since;
-	return 0;
-}
-
-void rg_claims_release(struct rg_claims *claims, const char *svc, uint32_t nodeid)
-{
-	unsigned kept = 0;
-
-	for (unsigned i = 0; i < claims->n; i++)
-		if ((nodeid && claims->list[i].nodeid != nodeid) || (svc && strcmp(claims->list[i].svc, svc) != 0))
-			claims->list[kept++] = claims->list[i];
-	claims->n = kept;
-	if (kept)
-		return;
-	free(claims->list);
-	claims->list = NULL;
 }

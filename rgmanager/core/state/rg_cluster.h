@@ -7,7 +7,7 @@
 #define RG_CLUSTER_H
 
 #include "rg_feature.h"
-#include "rg_identity.h"
+#include "rg_ledger.h"
 #include "rg_life.h"
 #include "rg_rm.h"
 
@@ -95,19 +95,6 @@ struct rg_lack {
 	char why[RG_WHY_MAX];
 };
 
-/* A resource that a node may have active by an earlier definition of a service (rg_claims.c). */
-struct rg_claim {
-	char identity[RG_IDENTITY_MAX];
-	char svc[RG_NAME_MAX];
-	uint32_t nodeid;
-	uint64_t since; /* the version of cluster.conf at which it was made */
-};
-
-struct rg_claims {
-	struct rg_claim *list;
-	unsigned n;
-};
-
 /* Slots for the names in a hard depend= and a hard with=. Each list is filled from its first slot on. */
 enum rg_need { RG_NEED_DEPEND,
 	RG_NEED_WITH = CLU_MAX_RELATED,
@@ -163,13 +150,12 @@ struct rg_svc {
 	bool paused; /* RECOVERING: its start waits for the end of a pause */
 	uint32_t fence_at; /* FAILED: it is recovered when this node is fenced (rg_stop_failure.c); 0: by no fencing */
 	bool fence_due; /* ... and fenced is asked to do that */
+	struct rg_holdings holdings; /* its part of the ledger */
 	/* seldom read */
 	struct rg_lack *start_failures; /* by node */
 	unsigned n_start_failures;
 	struct rg_ids tried;
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
-	struct rg_ids left_at; /* where it may be active: if it is `noted`, or has failed and is not disabled yet */
-	struct rg_ids lost_at; /* lost nodes and those of left_at, until a stop or fencing there */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	bool was_unmanaged; /* an operator may have mounted its disks since its last start */
 	struct rg_ids search_wait; /* members that have not answered the search */
@@ -189,7 +175,7 @@ struct rg_cluster {
 	struct rg_svc **svcs;
 	unsigned n_svcs, room_svcs;
 	void *by_name; /* of them, for tfind(3) */
-	struct rg_claims claims;
+	struct rg_entries claims; /* the rest of the ledger */
 	uint64_t view_no;
 	uint64_t drains; /* so often has the set of drained nodes changed */
 	bool quorate; /* the last that was said; see rg_may_start */
@@ -233,7 +219,7 @@ bool rg_svc_is_over(const struct rg_svc *s);
 /* Failed, or on its way from there to disabled. */
 static inline bool rg_is_failed(const struct rg_svc *s)
 {
-	return s->state == RG_FAILED || (s->state == RG_STOPPING && s->left_at.n);
+	return s->state == RG_FAILED || (s->state == RG_STOPPING && rg_ledger_first(s, RG_UNATTENDED, 0));
 }
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 static inline bool rg_is_left_alone(const struct rg_svc *s)
@@ -247,18 +233,14 @@ struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */
 const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: its last start there did not fail */
 
-const struct rg_claim *rg_claims_find(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid);
-/* A claim that exists stays as it is. 0 or -ENOMEM. */
-int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid, uint64_t since);
-void rg_claims_release(struct rg_claims *claims, const char *svc, uint32_t nodeid); /* NULL and 0 stand for all */
-
 bool rg_ids_has(const struct rg_ids *s, uint32_t id);
 void rg_ids_add(struct rg_ids *s, uint32_t id);
 void rg_ids_del(struct rg_ids *s, uint32_t id);
 
 static inline bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
 {
-	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
+	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid ||
+	       rg_ledger_has(s, nodeid, RG_UNATTENDED);
 }
 
 #endif

@@ -35,6 +35,7 @@ void rg_route_aim(struct rg_svc *s, uint32_t target)
 
 void rg_route_migrate(struct rg_svc *s, uint32_t target)
 {
+	rg_ledger_apply(s, target, RG_L_ACQUIRE);
 	s->moving = s->target = target;
 }
 

@@ -17,10 +17,11 @@ struct definitions {
 
 static void collect(const struct clu_node *x, struct definitions *d)
 {
-	const char *attr = sim_identity_attr(clu_node_name(x)), *value = attr ? clu_node_attr(x, attr) : NULL;
+	const char *type = clu_node_attr(x, "type") ? clu_node_attr(x, "type") : clu_node_name(x);
+	const char *attr = sim_identity_attr(type), *value = attr ? clu_node_attr(x, attr) : NULL;
 
 	if (value && d->n < MAX_DEFINITIONS) {
-		sim_identity_name(clu_node_name(x), value, d->name[d->n]);
+		sim_identity_name(type, value, d->name[d->n]);
 		for (unsigned i = 0; i < d->n; i++)
 			d->repeated += !strcmp(d->name[i], d->name[d->n]);
 		d->n++;

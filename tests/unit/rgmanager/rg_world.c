@@ -38,6 +38,10 @@ static const char *const metadata[] = {
 	"<resource-agent name=\"program\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"pidfile\">"
 	"<content default=\"/run/x.pid\"/></parameter></parameters><actions><action name=\"start\" timeout=\"5\"/>"
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
+	"<resource-agent name='lvm'><parameters><parameter name='name' primary='1'/><parameter name='vg_name'/></parameters>"
+	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",
+	"<resource-agent name='systemd'><parameters><parameter name='name' primary='1'/><parameter name='unit'/></parameters>"
+	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",
 	"<resource-agent name='store'><parameters><parameter name='name' primary='1'/><parameter name='port'/></parameters><actions>"
 	"<action name='start'/><action name='stop'/><action name='status' interval='30'/><action name='position'/>"
 	"<action name='checkpoint'/>"
@@ -106,6 +110,7 @@ void w_free(struct world *w)
 		clu_buf_free(&w->left[i]);
 		clu_buf_free(&w->decisions[i]);
 		clu_buf_free(&w->history[i]);
+		clu_buf_free(&w->ledger[i]);
 		clu_buf_free(&w->sync[i]);
 		clu_buf_free(&w->store[i].text);
 	}
@@ -303,6 +308,12 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 			clu_buf_printf(&w->log, "%s: %s -> %s\n", a->u.note.object, a->u.note.from, a->u.note.to);
 		break;
 	case CLU_ACT_STORE:
+		if (!strcmp(a->u.store.path, "/ledger")) {
+			w->ledger_id[node] = a->u.store.id;
+			clu_buf_free(&w->ledger[node]);
+			clu_buf_append(&w->ledger[node], a->u.store.data, a->u.store.len);
+			break;
+		}
 		if (!strcmp(a->u.store.path, "/sync")) {
 			store_records(w, node, a);
 			break;
@@ -418,6 +429,12 @@ static bool one_store(struct world *w)
 		if (w->sync_id[n] && !(w->hold_disks & 1u << n)) {
 			ev.u.stored = (struct clu_stored){ .id = w->sync_id[n], .result = w->full_disks & 1u << n ? -ENOSPC : 0 };
 			w->sync_id[n] = 0;
+			w_step(w, n, &ev);
+			return true;
+		}
+		if (w->ledger_id[n] && !(w->hold_disks & 1u << n)) {
+			ev.u.stored.id = w->ledger_id[n];
+			w->ledger_id[n] = 0;
 			w_step(w, n, &ev);
 			return true;
 		}

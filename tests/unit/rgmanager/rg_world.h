@@ -54,6 +54,9 @@ struct world {
 	unsigned n_active[W_NODES + 1];
 	struct clu_buf left[W_NODES + 1];	/* the note on each node's disk */
 	struct { bool under_way; uint64_t id; struct clu_buf text; } store[W_NODES + 1];
+	bool keep_ledger;		/* cores that start from now on read and write rgmanager.ledger */
+	struct clu_buf ledger[W_NODES + 1];
+	uint64_t ledger_id[W_NODES + 1];	/* of its write that has not been answered; 0: none */
 	struct clu_buf decisions[W_NODES + 1];	/* rgmanager.decisions there */
 	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
 	uint64_t decisions_id;

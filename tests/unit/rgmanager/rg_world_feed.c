@@ -145,6 +145,9 @@ void w_boot(struct world *w, unsigned node)
 	opt.shell = "/bin/sh";
 	opt.preflight = w->with_preflight ? "/preflight" : NULL;
 	opt.libexec = "/usr/libexec/hawser";
+	opt.ledger_path = w->keep_ledger ? "/ledger" : NULL;
+	opt.ledger = w->ledger[node].data;
+	opt.ledger_len = w->keep_ledger ? w->ledger[node].len : 0;
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;
 	opt.decisions_len = w->decisions[node].len;

@@ -300,9 +300,9 @@ static void a_new_device_still_waits_after_every_rgmanager_has_restarted(void **
 
 static void a_volume_overlaps_its_group_only(void **state)
 {
-	assert_true(rg_identities_overlap("lvm:vg", "lvm:vg/data") && rg_identities_overlap("lvm:vg/data", "lvm:vg"));
-	assert_false(rg_identities_overlap("lvm:vg/logs", "lvm:vg/data") || rg_identities_overlap("lvm:vg", "lvm:vg2/data"));
-	assert_false(rg_identities_overlap("fs:/dev/md", "fs:/dev/md/1"));
+	assert_true(clu_res_identities_overlap("lvm:vg", "lvm:vg/data") && clu_res_identities_overlap("lvm:vg/data", "lvm:vg"));
+	assert_false(clu_res_identities_overlap("lvm:vg/logs", "lvm:vg/data") || clu_res_identities_overlap("lvm:vg", "lvm:vg2/data"));
+	assert_false(clu_res_identities_overlap("fs:/dev/md", "fs:/dev/md/1"));
 }
 
 static void an_address_is_claimed_in_any_spelling(void **state)

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "rg_world.h"
+#include "rg_v7.h"
 
 #define PLAIN(version, attrs) HEAD(version) DOMAINS "<service name=\"web\" " attrs "><ip address=\"10.0.0.1\"/></service>" TAIL
 #define MORE(version, attrs) HEAD(version) DOMAINS "<service name=\"web\" " attrs "><ip address=\"10.0.0.1\"/>" \

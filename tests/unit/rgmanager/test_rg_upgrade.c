@@ -171,6 +171,7 @@ static void two_services_of_one_disk_run_on_one_node(void **state)
 	unsigned node, other;
 	uint64_t op;
 
+	w->proto = RG_PROTO_MIN; /* test_rg_ledger.c has the later ones */
 	w_boot_all(w, 3);
 	node = node_of_both(w);
 	other = node % 3 + 1;
@@ -205,6 +206,7 @@ static void a_shared_disk_waits_for_the_fencing_of_a_lost_node(void **state)
 	struct world *w = w_new(HEAD("1") DOMAINS DISK("a", "autostart='0' domain='d'", "device='/d'")
 			DISK("b", "autostart='0' domain='only2'", "device='/d'") TAIL);
 
+	w->proto = RG_PROTO_MIN;
 	w_boot_all(w, 3);
 	w->hold_nodes = 1u << 2;
 	(void)w_op(w, 1, "enable", "service:b", 2);

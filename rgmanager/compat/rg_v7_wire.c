@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * COMPAT: version 7 of the protocol has two fields with several meanings. The core has a name for each meaning; this file
+ * Version 7 of the protocol has two fields with several meanings. The core has a name for each meaning; this file
  * translates, so that members of both versions understand each other during a rolling upgrade.
  */
 #include "rg_member.h"
+#include "rg_v7.h"
 
 #define HOME_LENIENT UINT32_MAX /* in a snapshot's `home`: no node, but rg_svc.lenient */
 

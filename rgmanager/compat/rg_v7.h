@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What only release cf405b79 needs: as a member that speaks protocol 7, or on a node that goes back to it. Pure, as the core is. */
+#ifndef RG_V7_H
+#define RG_V7_H
+
+#include "rg_cluster.h"
+#include "rgmanager.pb-c.h"
+
+/* rg_v7_identity.c: the questions of rg_identity.h, with the fewer spellings of protocol 7 */
+bool rg_v7_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]); /* false: x has none */
+bool rg_v7_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
+bool rg_v7_lists_disk(const struct rg_rm *rm, const char *identity);
+
+/* rg_v7_ledger.c */
+struct rg_v7_places {
+	struct rg_ids left_at, lost_at;
+};
+void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room, Hawser__RgServiceState *ret);
+void rg_v7_ledger_load(const struct rg_cluster *c, struct rg_svc *s, const Hawser__RgServiceState *o);
+void rg_v7_ledger_upgrade(const struct rg_cluster *c); /* the last member of protocol 7 has left */
+bool rg_v7_may_hold(const struct rg_svc *s, const struct rg_node *n); /* an update leaves claims there */
+
+/* rg_v7_left.c: RG_LEFT_FILE, from and to a message RG_M_LEFT */
+void rg_v7_left_write(const Hawser__RgMessage *m, struct clu_buf *ret);
+int rg_v7_left_read(const void *data, size_t len, struct clu_buf *ret); /* appends the packed message; 0 or -EBADMSG */
+
+/* rg_v7_wire.c */
+void rg_wire_put_flag(Hawser__RgMessage *m); /* before a message is sent */
+void rg_wire_take_flag(Hawser__RgMessage *m); /* before a message is applied */
+uint32_t rg_wire_home(const struct rg_svc *s);
+void rg_wire_take_home(struct rg_svc *s, uint32_t home);
+
+#endif

@@ -47,7 +47,8 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 
 enum ccs_how {
 	CCS_FORCE = 1, /* even if the members lose quorum, or one lacks the key */
-	CCS_WAIT = 2 /* until the services have changed */
+	CCS_WAIT = 2, /* until the services have changed */
+	CCS_BRIEF = 4 /* one line on success, not those of the original suite */
 };
 
 #define CCS_UNCONFIRMED 2 /* also the exit code: the version is agreed, and CCS_WAIT has not seen it in force everywhere */
@@ -79,6 +80,8 @@ void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf 
 
 /* ccs_tool_stale.c. Prints the updates that `new` undoes as a stale copy. 0, or a negative errno: it is refused. */
 int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force);
+/* Whether `new` is such a copy, and one of those updates has another note than this one. Then it prints them. */
+bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, const char *note);
 
 /* ccs_tool_change.c. */
 struct ccs_tool_change {

@@ -45,7 +45,7 @@ xmlNode *ccs_arbiter_set(struct ccs_doc *d, const char *host)
 	return qdevice;
 }
 
-static int run_installer(const xmlNode *root)
+int ccs_arbiter_certify(const xmlNode *root, const char *only)
 {
 	const xmlNode *qdevice = ccs_doc_child(root, "qdevice"), *nodes = ccs_doc_child(root, "clusternodes");
 	const char *host = ccs_doc_attr(qdevice, "host"), *port = ccs_doc_attr(qdevice, "port");
@@ -58,7 +58,7 @@ static int run_installer(const xmlNode *root)
 	snprintf(program, sizeof(program), "%s/hawser-arbiter", clu_path(CLU_PATH_LIBEXEC));
 	snprintf(folder, sizeof(folder), "%s/qnetd/%s", clu_path(CLU_PATH_KEYS), host);
 	for (const xmlNode *k = ccs_doc_child(nodes, "clusternode"); k && n < 5 + CLU_MAX_NODES; k = k->next)
-		if (k->type == XML_ELEMENT_NODE)
+		if (k->type == XML_ELEMENT_NODE && (!only || !strcmp(only, ccs_doc_attr(k, "name"))))
 			argv[n++] = ccs_doc_attr(k, "name");
 	r = clu_capture(argv, INSTALL_S, &said, &said);
 	fputs(clu_buf_text(&said), stderr);
@@ -79,7 +79,7 @@ int ccs_arbiter_install(const struct ccs_doc *d)
 	if (text.data)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);
-	return r < 0 ? r : run_installer(xmlDocGetRootElement(d->xml));
+	return r < 0 ? r : ccs_arbiter_certify(xmlDocGetRootElement(d->xml), NULL);
 }
 
 /* Appends the names of the members without the vote. */

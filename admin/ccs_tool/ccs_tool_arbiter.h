@@ -13,5 +13,7 @@ int ccs_arbiter_install(const struct ccs_doc *d);
 
 /* Waits until the arbiter votes for every member. 0 or CCS_UNCONFIRMED. */
 int ccs_arbiter_await_votes(void);
+/* The part of ccs_arbiter_install() that touches machines: the arbiter, and the node `only` or with NULL all nodes. */
+int ccs_arbiter_certify(const xmlNode *root, const char *only);
 
 #endif

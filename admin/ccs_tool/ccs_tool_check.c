@@ -52,7 +52,7 @@ int ccs_tool_check(const void *data, size_t len, const char *file, const struct 
 	ccsd_findings_text(r == 0 ? &passing.findings : &report.findings, file, CCSD_WARNING, &findings);
 	fputs(clu_buf_text(&findings), stderr);
 	if (r < 0)
-		fprintf(stderr, "ccs_tool: %s is not a valid configuration: nothing was changed; mend what is listed and repeat%s\n",
+		(void)ccs_fail("%s is not a valid configuration: nothing was changed; mend what is listed and repeat%s",
 			file, may_pass ? ", or let it pass with \"ccs_tool update --lax\"" : "");
 	ccsd_report_free(&report);
 	ccsd_report_free(&passing);
@@ -113,7 +113,7 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 		error = error && !(kind == CCS_EDIT_STEP && is_incomplete(f));
 		errors += error;
 		/* Without its place: the document that has it is in no file. */
-		fprintf(stderr, "ccs_tool: %s%s\n", error ? "" : "warning: ", f->text);
+		(void)ccs_fail("%s%s", error ? "" : "warning: ", f->text);
 	}
 	if (errors)
 		(void)ccs_fail("%s would not be valid any more: nothing was changed%s", file,

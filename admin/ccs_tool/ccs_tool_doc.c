@@ -16,12 +16,14 @@
 #include "clu_conf.h"
 #include "clu_store.h"
 
+const char *ccs_program = "ccs_tool";
+
 int ccs_fail(const char *fmt, ...)
 {
 	va_list ap;
 
 	va_start(ap, fmt);
-	fputs("ccs_tool: ", stderr);
+	fprintf(stderr, "%s: ", ccs_program);
 	vfprintf(stderr, fmt, ap);
 	fputc('\n', stderr);
 	va_end(ap);

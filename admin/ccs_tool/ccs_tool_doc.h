@@ -17,7 +17,9 @@ struct ccs_doc {
 
 #define CCS_DOC_INIT { NULL, NULL, CLU_BUF_INIT }
 
-/* "ccs_tool: TEXT" on stderr. Returns -EINVAL. */
+extern const char *ccs_program; /* before each message; hawser(8) puts its own name here */
+
+/* "PROGRAM: TEXT" on stderr. Returns -EINVAL. */
 int ccs_fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* All print what is wrong. 0 or a negative errno. */

@@ -20,7 +20,7 @@ struct naming {
 };
 
 /* Without an answer the default name stays, on which all releases agree. */
-static bool ask_upgraded(void)
+bool ccs_ocf_cluster_is_upgraded(void)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	Hawser__RgSnapshot *snapshot;
@@ -62,7 +62,7 @@ static const char *instance_for(struct naming *how, const char *name)
 	if (old)
 		return how->replaced ? ccs_doc_attr(old, CLU_RES_OCF_NAME) : "";
 	if (how->must_ask)
-		how->upgraded = ask_upgraded();
+		how->upgraded = ccs_ocf_cluster_is_upgraded();
 	how->must_ask = false;
 	return how->upgraded && strlen(name) <= MAX_NAME && !name[strspn(name, NAME_CHARACTERS)] ? name : "";
 }
@@ -77,6 +77,11 @@ static void visit(struct naming *how, xmlNode *parent)
 			ccs_doc_set(n, CLU_RES_OCF_NAME, instance);
 		visit(how, n);
 	}
+}
+
+void ccs_ocf_name_instances(const xmlNode *old_rm, xmlNode *rm)
+{
+	visit(&(struct naming){ old_rm, .replaced = true, .must_ask = true }, rm);
 }
 
 int ccs_ocf_set_instances(struct ccs_edit *e, bool replaced)

@@ -11,5 +11,8 @@
  * 0, or a negative errno after it has said why.
  */
 int ccs_ocf_set_instances(struct ccs_edit *e, bool replaced);
+/* The same for an <rm> that replaces the one in force. Each may be NULL. */
+void ccs_ocf_name_instances(const xmlNode *old_rm, xmlNode *rm);
+bool ccs_ocf_cluster_is_upgraded(void);
 
 #endif

@@ -49,9 +49,23 @@ static unsigned count_changes(const struct ccs_diff *d)
 	return n;
 }
 
-/* distance: the number of changes from the version in force. Of equally close versions the newest counts. */
-static void find_base(const struct ccsd_history_list *history, const struct clu_conf *new, unsigned distance, struct base *ret)
+/* The edit adds an element within which the update only changes something. So the file's author has seen that element. */
+static bool knows_later_element(const struct ccs_diff *edit, const struct ccs_diff *update)
 {
+	for (const struct ccs_change *e = edit->list; e < edit->list + edit->n; e++)
+		for (unsigned i = 0; e->kind == '+' && !e->attr && i < update->n; i++)
+			if (!strncmp(update->list[i].path, e->path, strlen(e->path)) &&
+				update->list[i].path[strlen(e->path)] == '/')
+				return true;
+	return false;
+}
+
+/* update: from the version in force. Of equally close versions the newest counts. */
+static void find_base(const struct ccsd_history_list *history, const struct clu_conf *new, const struct ccs_diff *update,
+	struct base *ret)
+{
+	unsigned distance = count_changes(update);
+
 	for (unsigned age = 0; age < history->n && age < MAX_COMPARED; age++) {
 		struct base b = { .doc = history->list[history->n - 1 - age].doc };
 		struct clu_buf errs = CLU_BUF_INIT;
@@ -59,7 +73,7 @@ static void find_base(const struct ccsd_history_list *history, const struct clu_
 		if (clu_conf_parse(b.doc->data, b.doc->len, "cluster.conf", &b.conf, &errs) == 0)
 			ccs_diff_make(b.conf, new, &b.edit);
 		clu_buf_free(&errs);
-		if (b.conf && !b.edit.error && count_changes(&b.edit) < distance) {
+		if (b.conf && !b.edit.error && count_changes(&b.edit) < distance && !knows_later_element(&b.edit, update)) {
 			distance = count_changes(&b.edit);
 			base_free(ret);
 			*ret = b;
@@ -81,9 +95,8 @@ static void print_undone(const struct ccs_diff *update, const struct base *b, co
 {
 	unsigned n = 0;
 
-	fprintf(stderr,
-		"ccs_tool: warning: %s looks like an edited copy of version %" PRIu64 ", and undoes later updates "
-		"(see \"ccs_tool history\"):\n",
+	(void)ccs_fail("warning: %s looks like an edited copy of version %" PRIu64 ", and undoes later updates "
+		       "(see \"ccs_tool history\"):",
 		file, b->doc->version);
 	for (const struct ccs_change *c = update->list; c < update->list + update->n; c++) {
 		const char *verb = c->kind == '-' ? "removes" : "restores";
@@ -136,27 +149,57 @@ static int check_conflict(const struct base *b, const char *file, bool number_is
 		file);
 }
 
+struct comparison {
+	struct ccsd_history_list history;
+	struct ccs_diff update; /* from the version in force to the file */
+	struct base base;
+};
+
+/* Whether the file is an edited copy of an earlier version. One without an edit is a rollback. */
+static bool compare(const struct clu_conf *in_force, const struct clu_conf *new, struct comparison *ret)
+{
+	char folder[PATH_MAX];
+
+	*ret = (struct comparison){ .base.doc = NULL };
+	snprintf(folder, sizeof(folder), "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
+	ccs_diff_make(in_force, new, &ret->update);
+	/* It takes two changes: one is the edit, and one is undone. Only root can read the history. */
+	if (count_changes(&ret->update) > 1 && ccsd_history_load(folder, &ret->history) >= 0)
+		find_base(&ret->history, new, &ret->update, &ret->base);
+	return count_changes(&ret->base.edit);
+}
+
+static void comparison_free(struct comparison *c)
+{
+	base_free(&c->base);
+	ccs_diff_free(&c->update);
+	ccsd_history_unload(&c->history);
+}
+
 int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force)
 {
-	struct ccsd_history_list history = { .n = 0 };
-	struct base b = { .doc = NULL };
-	struct ccs_diff update;
-	char folder[PATH_MAX];
+	struct comparison c;
 	int r = 0;
 
-	snprintf(folder, sizeof(folder), "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
-	ccs_diff_make(in_force, new, &update);
-	/* It takes two changes: one is the edit, and one is undone. Only root can read the history. */
-	if (count_changes(&update) > 1 && ccsd_history_load(folder, &history) >= 0)
-		find_base(&history, new, count_changes(&update), &b);
-	/* An earlier version without an edit is a rollback. */
-	if (count_changes(&b.edit)) {
-		print_undone(&update, &b, file);
+	if (compare(in_force, new, &c)) {
+		print_undone(&c.update, &c.base, file);
 		if (!force)
-			r = check_conflict(&b, file, clu_conf_version(new) <= clu_conf_version(in_force));
+			r = check_conflict(&c.base, file, clu_conf_version(new) <= clu_conf_version(in_force));
 	}
-	base_free(&b);
-	ccs_diff_free(&update);
-	ccsd_history_unload(&history);
+	comparison_free(&c);
 	return r;
+}
+
+bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, const char *note)
+{
+	struct comparison c;
+	bool stale = compare(in_force, new, &c), undoes = false;
+
+	for (unsigned i = 0; stale && i < c.history.n; i++)
+		undoes |= c.history.list[i].doc->version > c.base.doc->version &&
+			  !strstr(c.history.list[i].doc->origin.who, note);
+	if (undoes)
+		print_undone(&c.update, &c.base, file);
+	comparison_free(&c);
+	return undoes;
 }

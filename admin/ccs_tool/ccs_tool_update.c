@@ -54,11 +54,11 @@ static void say_why(int error, const Hawser__CcsdAnswer *a, const char *file)
 
 	if (!a || !a->why[0]) {
 		clu_client_explain("ccsd", error, &text);
-		fprintf(stderr, "ccs_tool: %s\n", clu_buf_text(&text));
+		(void)ccs_fail("%s", clu_buf_text(&text));
 	} else {
 		for (size_t i = 0; i < a->n_findings; i++)
 			say_findings(a->findings[i], file);
-		fprintf(stderr, "ccs_tool: update refused: %s\n", a->why);
+		(void)ccs_fail("update refused: %s", a->why);
 	}
 	clu_buf_free(&text);
 }
@@ -74,8 +74,9 @@ int ccs_tool_check_base(uint64_t in_force, uint64_t base_version)
 {
 	if (!base_version || base_version == in_force)
 		return 0;
-	fprintf(stderr, "ccs_tool: version %llu came into force during the edit, which would undo it: nothing was changed; "
-		"repeat the command\n", (unsigned long long)in_force);
+	(void)ccs_fail("version %llu came into force during the edit, which would undo it: nothing was changed; "
+		       "repeat the command",
+		(unsigned long long)in_force);
 	return -ESTALE;
 }
 
@@ -90,8 +91,10 @@ static void print_confirmation(void *ctx, enum ccs_confirm_line kind, const char
 	fflush(stdout);
 	if (kind == CCS_CONFIRM_WAITING)
 		printf("Waiting: %s\n", line);
+	else if (kind == CCS_CONFIRM_FINDING)
+		(void)ccs_fail("%s", line);
 	else
-		fprintf(stderr, "%s%s\n", kind == CCS_CONFIRM_FINDING ? "ccs_tool: " : "", line);
+		fprintf(stderr, "%s\n", line);
 	fflush(stdout);
 }
 
@@ -114,15 +117,17 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	if (r < 0)
 		say_why(r, a, file);
 	else if (a->why[0])
-		fprintf(stderr, "ccs_tool: %s\n", a->why);
-	if (r == 0)
+		(void)ccs_fail("%s", a->why);
+	if (r == 0 && how & CCS_BRIEF)
+		printf("Saved as version %llu.\n", (unsigned long long)a->version);
+	else if (r == 0)
 		printf("Config file updated from version %llu to %llu\n\nUpdate complete.\n",
 			(unsigned long long)a->old_version, (unsigned long long)a->version);
 	fflush(stdout);
 	/* With a new version, the reason names a member that could not write it. */
 	if (r == 0 && (!ccs_confirm(&confirm, data, len) || (a->why[0] && a->version != a->old_version)) &&
 		how & CCS_WAIT) {
-		fputs("ccs_tool: the version is agreed, but not confirmed on every member\n", stderr);
+		(void)ccs_fail("the version is agreed, but not confirmed on every member");
 		r = CCS_UNCONFIRMED;
 	}
 	if (a)
@@ -179,7 +184,8 @@ int ccs_tool_confirm_in_force(void)
 
 	clu_buf_free(&errs);
 	if (r < 0)
-		return ccs_fail("--wait needs a running cluster, and ccsd gives no version here (%s); use a member", strerror(-r));
+		return ccs_fail("--wait needs a running cluster, and ccsd gives no version here (%s); use a member",
+			strerror(-r));
 	data = clu_conf_bytes(conf, &len);
 	r = ccs_confirm(&confirm, data, len) ? 0 : CCS_UNCONFIRMED;
 	clu_conf_unref(conf);
@@ -201,13 +207,15 @@ static int check_maintenance(const struct update *u, const struct clu_conf *in_f
 		return 0;
 	ccs_diff_make(in_force, new, &d);
 	for (unsigned i = 0; i < d.n; i++)
-		others |= strcmp(d.list[i].path, "/cluster/@config_version") && strcmp(d.list[i].path, "/cluster/rm/@maintenance");
+		others |= strcmp(d.list[i].path, "/cluster/@config_version") &&
+			  strcmp(d.list[i].path, "/cluster/rm/@maintenance");
 	others |= d.error != 0;
 	ccs_diff_free(&d);
 	if (!others)
 		return 0;
 	return ccs_fail("%s would also end maintenance mode: add maintenance=\"1\" to its <rm>, or run \"ccs_tool maintenance off\" "
-		"first, or add --force", u->file);
+			"first, or add --force",
+		u->file);
 }
 
 /* Plain "update" prints no rehearsal, so it names the gravest changes. */
@@ -220,12 +228,13 @@ static void warn_of_changes(const struct update *u, const struct clu_conf *in_fo
 	for (const struct ccs_change *c = d.list; c < d.list + d.n; c++)
 		if (c->kind == '-' && !c->attr && clu_node_parent(c->node) == clu_node_child(clu_conf_root(in_force), "rm") &&
 			clu_res_element_has(clu_node_name(c->node), CLU_RES_TOP))
-			fprintf(stderr, "ccs_tool: warning: %s lacks %s, which version %llu has\n", u->file, c->where, version);
+			(void)ccs_fail("warning: %s lacks %s, which version %llu has", u->file, c->where, version);
 	if (ccs_maintenance(new) && !ccs_maintenance(in_force))
-		fprintf(stderr, "ccs_tool: warning: %s begins maintenance mode: no service is checked, or fails over\n", u->file);
+		(void)ccs_fail("warning: %s begins maintenance mode: no service is checked, or fails over", u->file);
 	if (d.n && clu_conf_version(new) <= version)
-		fprintf(stderr, "ccs_tool: warning: %s may be a copy from before version %llu (see \"ccs_tool history\"); "
-			"\"ccs_tool diff %s\" shows what it would undo\n", u->file, version, u->file);
+		(void)ccs_fail("warning: %s may be a copy from before version %llu (see \"ccs_tool history\"); "
+			       "\"ccs_tool diff %s\" shows what it would undo",
+			u->file, version, u->file);
 	ccs_diff_free(&d);
 }
 
@@ -236,7 +245,7 @@ static void warn_of_lockout(const struct clu_conf *in_force, const struct clu_co
 	if (ccs_changes_key(in_force, new))
 		ccs_lockout_text(new, ccs_tool_members(), &text);
 	if (text.len)
-		fprintf(stderr, "ccs_tool: warning: %s\n", clu_buf_text(&text));
+		(void)ccs_fail("warning: %s", clu_buf_text(&text));
 	clu_buf_free(&text);
 }
 
@@ -276,7 +285,7 @@ static int spread(const struct update *u)
 	(void)running(&in_force, &unsaid);
 	clu_buf_free(&unsaid);
 	if (r < 0)
-		fprintf(stderr, "ccs_tool: %s cannot be read: %s; name the new configuration\n", u->file,
+		(void)ccs_fail("%s cannot be read: %s; name the new configuration", u->file,
 			r == -EFBIG ? "it is larger than " CCSD_DOC_MAX_TEXT : strerror(-r));
 	else if (u->dry && !in_force)
 		r = ccs_tool_in_force(&in_force);

@@ -4,8 +4,8 @@ DEMO_SBIN = ccsd/ccsd ccs_tool ccs_config_validate cman_tool cmand fenced/fenced
 	rgmanager/rgmanager clustat clusvcadm lvsd
 DEMO_FENCE_AGENTS = agents/fence/fence_ipmilan
 DEMO_LIB = libccs.la
-# For ./demo --keep: the web console, and the tools that it runs.
-DEMO_CONSOLE = hawser-console ccs_config_dump fence_ack_manual fence_check lvsadm rg_test
+# For ./demo --keep: hawser, the web console, and the tools that they run.
+DEMO_CONSOLE = hawser hawser-console ccs_config_dump fence_ack_manual fence_check lvsadm rg_test
 
 # Scripts, data, the resource agents and the daemons' helper programs are installed whole.
 # A convenience library is built when a program needs it.
@@ -14,6 +14,6 @@ DEMO_ONLY = gnbdlibexec_PROGRAMS= fenceagent_PROGRAMS='$(DEMO_FENCE_AGENTS)' \
 
 .PHONY: all-demo install-demo all-demo-console install-demo-console
 all-demo install-demo:
-	$(MAKE) $(AM_MAKEFLAGS) $(@:-demo=) $(DEMO_ONLY) sbin_PROGRAMS='$(DEMO_SBIN)'
+	$(MAKE) $(AM_MAKEFLAGS) $(@:-demo=) $(DEMO_ONLY) sbin_PROGRAMS='$(DEMO_SBIN)' taskslibexec_PROGRAMS=
 all-demo-console install-demo-console:
 	$(MAKE) $(AM_MAKEFLAGS) $(@:-demo-console=) $(DEMO_ONLY) sbin_PROGRAMS='$(DEMO_SBIN) $(DEMO_CONSOLE)'

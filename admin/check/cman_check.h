@@ -59,8 +59,6 @@ void cman_check_fence(const struct cman_plan *plan, struct cman_findings *ret);
  * one family per link; ours are on this machine. Fills the plan's addresses.
  */
 void cman_check_names(struct cman_plan *plan, struct cman_findings *ret);
-/* The line of /etc/hosts (text) that gives this name this address; 0: none. Pure. */
-unsigned cman_check_hosts_line(const char *hosts, const char *name, const char *address);
 
 /* cman_check_ports.c: corosync's UDP ports are free; running: it has them already. */
 void cman_check_ports(const struct cman_plan *plan, bool running, struct cman_findings *ret);

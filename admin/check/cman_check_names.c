@@ -17,28 +17,6 @@
 #define HOSTS "/etc/hosts"
 #define HOSTS_MAX (1u << 20)
 
-unsigned cman_check_hosts_line(const char *hosts, const char *name, const char *address)
-{
-	unsigned number = 0;
-
-	while (*hosts) {
-		size_t len = strcspn(hosts, "\n");
-		char line[1024], *save = NULL, *word;
-
-		number++;
-		snprintf(line, sizeof(line), "%.*s", (int)len, hosts);
-		hosts += len + (hosts[len] == '\n');
-		line[strcspn(line, "#")] = '\0';
-		word = strtok_r(line, " \t\r", &save);
-		if (!word || strcmp(word, address))
-			continue;
-		while ((word = strtok_r(NULL, " \t\r", &save)) != NULL)
-			if (!strcasecmp(word, name))
-				return number;
-	}
-	return 0;
-}
-
 static bool is_loopback(const char *address)
 {
 	struct in6_addr a6;
@@ -56,7 +34,7 @@ static void explain_loopback(const char *name, const char *address, struct cman_
 	unsigned line;
 
 	(void)clu_store_read(HOSTS, HOSTS_MAX, &hosts);
-	line = cman_check_hosts_line(clu_buf_text(&hosts), name, address);
+	line = cman_name_hosts_line(clu_buf_text(&hosts), name, address);
 	clu_buf_free(&hosts);
 	if (line)
 		snprintf(remedy, sizeof(remedy), "take \"%.100s\" out of line %u of " HOSTS " (\"%s ...\") and add a line with its "

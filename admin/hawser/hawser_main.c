@@ -5,12 +5,19 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "ccs_tool_doc.h"
 #include "clu_stdout.h"
 #include "hawser_verb.h"
 
 static const struct hawser_verb *verb(unsigned i)
 {
 	static const struct hawser_verb *const verbs[] = {
+		&hawser_init,
+		&hawser_join,
+		&hawser_add,
+		&hawser_status,
+		&hawser_drill,
+		&hawser_apply,
 		&hawser_help,
 		NULL,
 	};
@@ -40,6 +47,7 @@ __attribute__((visibility("default"))) int __lsan_is_turned_off(void)
 int main(int argc, char **argv)
 {
 	clu_stdout_watch("hawser");
+	ccs_program = "hawser";
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (argc == 2 && (!strcmp(argv[1], "--version") || !strcmp(argv[1], "-V")))
 		puts("hawser " PACKAGE_VERSION);

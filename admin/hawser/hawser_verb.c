@@ -10,6 +10,7 @@
 #include "clu_usage.h"
 
 #define HELP_COLUMN 30
+#define HELP_WIDTH 69
 
 enum hawser_exit hawser_fail(const char *fmt, ...)
 {
@@ -43,6 +44,20 @@ static const struct hawser_option *find_option(const struct hawser_verb *v, cons
 	return NULL;
 }
 
+/* Breaks the lines of an option's help at blanks. */
+static const char *wrap(const char *help)
+{
+	char *text = task_format("%s", help), *line = text, *blank = text;
+
+	for (char *c = text; *c; c++) {
+		blank = *c == ' ' ? c : blank;
+		line = *c == '\n' ? c : line;
+		if (c - line > HELP_WIDTH && blank > line)
+			*(line = blank) = '\n';
+	}
+	return text;
+}
+
 static void print_help(const struct hawser_verb *v, const char *path)
 {
 	struct clu_usage u = { .head = "\nOptions:\n", .tail = "", .column = HELP_COLUMN };
@@ -54,7 +69,7 @@ static void print_help(const struct hawser_verb *v, const char *path)
 		printf("%s  %-11s %s\n", i ? "" : "\nCommands:\n", child->name, child->summary);
 	for (const struct hawser_option *o = v->options; o->name; o++)
 		u.options[n++] = (struct clu_usage_option){ 0, false, o->name, o->argument ? task_format(" %s", o->argument) : "",
-			o->help };
+			wrap(o->help) };
 	u.options[n] = (struct clu_usage_option){ 'h', true, "help", "", "this text" };
 	clu_usage_print(&u);
 	printf("%s%s\nManual: man 8 hawser\n", v->details ? "\n" : "", v->details ?: "");
@@ -147,7 +162,8 @@ void hawser_complete(const struct hawser_verb *top, char **words)
 	const struct hawser_option *last = NULL;
 
 	for (; *words; words++) {
-		v = find_child(v, *words) ?: v;
+		if ((child = find_child(v, *words)))
+			v = child;
 		last = find_option(v, *words);
 	}
 	if (last && last->argument) {

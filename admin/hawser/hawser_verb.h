@@ -49,6 +49,7 @@ void hawser_complete(const struct hawser_verb *top, char **words);
 /* "hawser: TEXT" on standard error. Returns HAWSER_FAILED. */
 enum hawser_exit hawser_fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-extern const struct hawser_verb hawser_top, hawser_help;
+extern const struct hawser_verb hawser_top, hawser_init, hawser_join, hawser_add, hawser_add_node, hawser_status, hawser_drill,
+	hawser_apply, hawser_help;
 
 #endif

@@ -7,6 +7,7 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/utsname.h>
 
@@ -211,4 +212,26 @@ int cman_name_local(const char *given, char *ret, size_t size)
 	}
 	freeifaddrs(list);
 	return r;
+}
+
+unsigned cman_name_hosts_line(const char *hosts, const char *name, const char *address)
+{
+	unsigned number = 0;
+
+	while (*hosts) {
+		size_t len = strcspn(hosts, "\n");
+		char line[1024], *save = NULL, *word;
+
+		number++;
+		snprintf(line, sizeof(line), "%.*s", (int)len, hosts);
+		hosts += len + (hosts[len] == '\n');
+		line[strcspn(line, "#")] = '\0';
+		word = strtok_r(line, " \t\r", &save);
+		if (!word || strcmp(word, address))
+			continue;
+		while ((word = strtok_r(NULL, " \t\r", &save)) != NULL)
+			if (!strcasecmp(word, name))
+				return number;
+	}
+	return 0;
 }

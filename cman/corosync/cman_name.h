@@ -33,4 +33,7 @@ int cman_name_resolve(void *ctx, const char *name, char *ret, size_t size);
 /* An interface of this machine has this address. */
 bool cman_name_is_local(const char *address);
 
+/* The line of /etc/hosts (text) that gives this name this address; 0: none. Pure. */
+unsigned cman_name_hosts_line(const char *hosts, const char *name, const char *address);
+
 #endif

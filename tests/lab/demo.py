@@ -264,6 +264,8 @@ def start(keep, database):
         if keep:
             password = secrets.token_urlsafe(12)
             consoles = [lab_console.start(node, password=password) for node in cluster.running()]
+            for node in cluster.running():
+                node.run("setsid", "-f", cluster.lab.stage + "/libexec/hawser/hawser-tasks", "--serve", check=True)
             cluster.lab.keep()
             say("\nThe web console (user admin, password %s; the certificate is self-signed):" % password)
             for console in consoles:

@@ -37,8 +37,9 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad
 echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter
 
-# The node's disk: survives a crash.
-for d in etc var; do
+# The node's disk: survives a crash. Only a node that installs packages has its own /usr.
+for d in etc var usr; do
+	[ -d "$dir/disk/$d" ] || continue
 	mount -n -t overlay overlay -o "lowerdir=/$d,upperdir=$dir/disk/$d,workdir=$dir/disk/work-$d" "/$d" ||
 		fail "no overlay on /$d"
 done

@@ -10,18 +10,19 @@
 #include <string.h>
 
 #include "cman_check.h"
+#include "cman_name.h"
 
 static void test_hosts_line(void **state)
 {
 	static const char hosts[] = "127.0.0.1\tlocalhost\n127.0.1.1 n1.example n1 # by the installer\n10.0.0.2 n2\n#10.0.0.3 n3\n::1 six";
 
-	assert_int_equal(cman_check_hosts_line(hosts, "n1", "127.0.1.1"), 2);
-	assert_int_equal(cman_check_hosts_line(hosts, "N1.Example", "127.0.1.1"), 2);
-	assert_int_equal(cman_check_hosts_line(hosts, "n1", "127.0.0.1"), 0);
-	assert_int_equal(cman_check_hosts_line(hosts, "by", "127.0.1.1"), 0);
-	assert_int_equal(cman_check_hosts_line(hosts, "n3", "10.0.0.3"), 0);
-	assert_int_equal(cman_check_hosts_line(hosts, "six", "::1"), 5);
-	assert_int_equal(cman_check_hosts_line("", "n1", "127.0.1.1"), 0);
+	assert_int_equal(cman_name_hosts_line(hosts, "n1", "127.0.1.1"), 2);
+	assert_int_equal(cman_name_hosts_line(hosts, "N1.Example", "127.0.1.1"), 2);
+	assert_int_equal(cman_name_hosts_line(hosts, "n1", "127.0.0.1"), 0);
+	assert_int_equal(cman_name_hosts_line(hosts, "by", "127.0.1.1"), 0);
+	assert_int_equal(cman_name_hosts_line(hosts, "n3", "10.0.0.3"), 0);
+	assert_int_equal(cman_name_hosts_line(hosts, "six", "::1"), 5);
+	assert_int_equal(cman_name_hosts_line("", "n1", "127.0.1.1"), 0);
 }
 
 static void expect(const struct cman_findings *f, int code, const char *text)

@@ -30,16 +30,17 @@ hawser_console_SOURCES = console/console_main.c \
 	console/broker/console_effect.h console/broker/console_effect.c console/broker/console_membership.c \
 	console/broker/console_volumes.h console/broker/console_volumes.c \
 	console/broker/console_setup.c console/broker/console_lvs.c console/broker/console_pulse.c \
-	console/broker/console_inventory.c console/broker/console_fence_test.c \
+	console/broker/console_tasks.c \
 	console/broker/console_accounts.h console/broker/console_accounts.c \
-	console/broker/console_outline.c console/broker/console_postgres.c console/broker/console_recorder.c \
+	console/broker/console_outline.c console/broker/console_recorder.c \
 	console/broker/console_events.c console/broker/console_logs.c console/broker/console_report.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
-hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
+hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
 	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib -I$(srcdir)/cman/tools $(LVS_INCLUDES)
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libadmin.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
+hawser_console_LDADD = libconsolegate.la libtasks.la libccstool.la libccsmodel.la libccstext.la \
+	libadmin.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
 	libfencelocal.la liblvscore.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
@@ -54,9 +55,9 @@ CONSOLE_PAGE = \
 	console/page/screens.css console/page/search.js console/page/service_panel.js console/page/services.js \
 	console/page/settings.js console/page/setup.js console/page/setup_plan.js console/page/storage.js \
 	console/page/store.js console/page/types.js console/page/widgets.js
-CONSOLE_PAGE += console/page/assistant.js console/page/assistant_offers.js console/page/assistant_tasks.js \
+CONSOLE_PAGE += console/page/assistant.js console/page/assistant_run.js \
 	console/page/config_labels.js console/page/config_secret.js console/page/edit.js \
-	console/page/assistant_parts.js console/page/assistant_replica.js console/page/chart.js console/page/logs.js \
+	console/page/chart.js console/page/logs.js \
 	console/page/peers.js console/page/remedies.js console/page/report.js console/page/timeline.js console/page/trends.js
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
 	$(AM_V_GEN)$(MKDIR_P) console && (cd $(srcdir) && console/embed.sh $(CONSOLE_PAGE)) >$@.tmp && mv $@.tmp $@

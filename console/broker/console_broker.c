@@ -24,6 +24,8 @@
 #include "console_verbs.h"
 #include "clu_table.h"
 #include "problems.h"
+#include "query.h"
+#include "task_secret.h"
 
 #define MAX_PENDING 512
 #define MAX_JOBS 24 /* of logged-in users */
@@ -36,7 +38,7 @@
 #define ACTION_MS 3600000 /* a migration may take long */
 #define REACH_MS 5000 /* for a first report of the node that an action is for */
 #define FORWARDED_MS 20000
-#define POSTGRES_MS 840000 /* a stop of PostgreSQL writes a checkpoint */
+#define POSTGRES_MS (1000 * query_deadline_s("postgres")) /* the longest query */
 #define REJUDGE_MS 60000 /* some problems begin or end by the clock */
 #define SHOWN (CONSOLE_NODE | CONSOLE_CLUSTER)
 
@@ -115,6 +117,9 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_REPORT] = console_query_here_or_there,
 	[CONSOLE_REPORT_PART] = console_query_here_or_there,
 	[CONSOLE_POSTGRES] = console_query_here_or_there,
+	[CONSOLE_ASSISTANTS] = console_assistants,
+	[CONSOLE_ASSISTANT] = console_assistant,
+	[CONSOLE_ASSISTANT_QUERY] = console_query_here_or_there,
 };
 
 /* The daemon without which a verb of a screen has no answer. */
@@ -136,7 +141,7 @@ static bool checks_password(enum console_verb verb)
 
 static bool may_change(enum console_verb verb)
 {
-	return !strcmp(console_routes[verb].method, "POST") && !checks_password(verb);
+	return !strcmp(console_routes[verb].method, "POST") && !checks_password(verb) && verb != CONSOLE_ASSISTANT;
 }
 
 /* Frees the body. */
@@ -224,7 +229,7 @@ static void open_session(const struct pending *p, enum console_role role)
 
 	if (s->id)
 		end_session(s);
-	if (console_random(s->cookie) < 0 || console_random(s->token) < 0) {
+	if (task_random(s->cookie) < 0 || task_random(s->token) < 0) {
 		reply(p->id, console_error(500, "The kernel gives no random numbers."));
 		return;
 	}
@@ -261,13 +266,15 @@ static unsigned limit_of(enum console_verb verb)
 {
 	if (verb == CONSOLE_CONFIG_APPLY)
 		return APPLY_MS;
-	if (verb == CONSOLE_POSTGRES)
+	if (verb == CONSOLE_POSTGRES || verb == CONSOLE_ASSISTANT_QUERY)
 		return POSTGRES_MS;
 	return verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
 }
 
 static unsigned forwarded_limit_of(const json_t *arguments)
 {
+	if (!strcmp(console_string(arguments, "query"), console_routes[CONSOLE_ASSISTANT_QUERY].path))
+		return 1000 * query_deadline_s(console_string(arguments, "name"));
 	return strcmp(console_string(arguments, "query"), console_routes[CONSOLE_POSTGRES].path) ? FORWARDED_MS : POSTGRES_MS;
 }
 
@@ -355,7 +362,7 @@ static void pass_question_on(struct pending *p)
 
 	if (!question)
 		return;
-	if (console_random(p->question) < 0) {
+	if (task_random(p->question) < 0) {
 		*p->question = 0;
 		p->job.deadline_ms = 0;
 		json_decref(question);

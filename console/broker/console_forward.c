@@ -38,6 +38,7 @@ static struct console_answer (*const queries[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_REPORT] = console_report_begin,
 	[CONSOLE_REPORT_PART] = console_report_read,
 	[CONSOLE_POSTGRES] = console_postgres_prepare,
+	[CONSOLE_ASSISTANT_QUERY] = console_assistant_query,
 };
 
 /* 200 and the node that "on" names; NULL for this one. */
@@ -102,7 +103,6 @@ struct console_answer console_query_here_or_there(const struct console_call *c)
 		return a;
 	if (!node)
 		return queries[c->verb](c);
-	/* Without an action, a console of an earlier release refuses it. */
 	json_object_del(arguments, "action");
 	json_object_set_new(arguments, "query", json_string(console_routes[c->verb].path));
 	return elsewhere(node, arguments);

@@ -7,64 +7,18 @@
 #include <gnutls/x509.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/random.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_store.h"
+#include "task_secret.h"
 
 #define MAX_PEM (1u << 20)
-#define DAY_S 86400
-
-int console_random(char ret[CONSOLE_SECRET_SIZE])
-{
-	uint8_t bytes[CONSOLE_SECRET_SIZE / 2];
-
-	if (getrandom(bytes, sizeof(bytes), 0) != sizeof(bytes))
-		return -EIO;
-	for (size_t i = 0; i < sizeof(bytes); i++)
-		snprintf(ret + 2 * i, 3, "%02x", bytes[i]);
-	return 0;
-}
-
-/* Key and certificate share one file, so that a crash cannot leave half of the pair. */
-static int make_certificate(struct clu_buf *ret)
-{
-	gnutls_x509_privkey_t key = NULL;
-	gnutls_x509_crt_t crt = NULL;
-	gnutls_datum_t key_pem = { 0 }, crt_pem = { 0 };
-	char host[65] = "", serial[CONSOLE_SECRET_SIZE];
-	bool failed = gethostname(host, sizeof(host) - 1) || console_random(serial) || gnutls_x509_privkey_init(&key) ||
-		      gnutls_x509_crt_init(&crt) ||
-		      gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA, GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0) ||
-		      gnutls_x509_crt_set_version(crt, 3) || gnutls_x509_crt_set_serial(crt, serial, 20) ||
-		      gnutls_x509_crt_set_activation_time(crt, time(NULL) - DAY_S) ||
-		      gnutls_x509_crt_set_expiration_time(crt, time(NULL) + 3650L * DAY_S) ||
-		      gnutls_x509_crt_set_dn_by_oid(crt, GNUTLS_OID_X520_COMMON_NAME, 0, host, (unsigned)strlen(host)) ||
-		      gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_DNSNAME, host, (unsigned)strlen(host),
-			      GNUTLS_FSAN_SET) ||
-		      gnutls_x509_crt_set_key_purpose_oid(crt, GNUTLS_KP_TLS_WWW_SERVER, 0) ||
-		      gnutls_x509_crt_set_key(crt, key) ||
-		      gnutls_x509_crt_sign2(crt, crt, key, GNUTLS_DIG_SHA256, 0) ||
-		      gnutls_x509_crt_export2(crt, GNUTLS_X509_FMT_PEM, &crt_pem) ||
-		      gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &key_pem);
-
-	if (!failed) {
-		clu_buf_append(ret, crt_pem.data, crt_pem.size);
-		clu_buf_append(ret, key_pem.data, key_pem.size);
-	}
-	gnutls_free(crt_pem.data);
-	gnutls_free(key_pem.data);
-	gnutls_x509_crt_deinit(crt);
-	gnutls_x509_privkey_deinit(key);
-	return failed ? -EPROTO : ret->error;
-}
 
 static int make_token(struct clu_buf *ret)
 {
 	char token[CONSOLE_SECRET_SIZE];
-	int r = console_random(token);
+	int r = task_random(token);
 
 	if (r < 0)
 		return r;
@@ -112,8 +66,9 @@ int console_keys_certificate(struct console_settings *s, struct clu_buf *certifi
 	const char *path = *s->certificate ? s->certificate : own;
 	int r;
 
+	/* Key and certificate share one file, so that a crash cannot leave half of the pair. */
 	snprintf(own, sizeof(own), "%s/console.pem", clu_path(CLU_PATH_STATE));
-	if ((r = load(path, path == own ? make_certificate : NULL, certificate, why)) < 0 ||
+	if ((r = load(path, path == own ? task_certificate : NULL, certificate, why)) < 0 ||
 		(r = load(*s->key ? s->key : own, NULL, key, why)) < 0)
 		return r;
 	r = fingerprint(certificate, key, s->fingerprint);

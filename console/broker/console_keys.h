@@ -6,9 +6,6 @@
 #include "console_gate.h"
 #include "console_settings.h"
 
-/* 0 or a negative errno. */
-int console_random(char ret[CONSOLE_SECRET_SIZE]);
-
 /* These read their file, and make it where it is missing. 0, or a negative errno and why. */
 int console_keys_certificate(struct console_settings *s, struct clu_buf *certificate, struct clu_buf *key, struct clu_buf *why);
 int console_keys_metrics_token(char ret[CONSOLE_SECRET_SIZE], struct clu_buf *why);

@@ -18,6 +18,8 @@
 #include "console_effect.h"
 #include "console_peer.h"
 #include "rg_lvs.h"
+#include "task_host.h"
+#include "task_secret.h"
 
 #define NOT_RUNNING 3 /* exit code of lvsd */
 
@@ -27,7 +29,7 @@ struct router {
 	bool of_cluster; /* cluster.conf names the file, and each node has its own */
 	bool runs; /* on this node, and from that file */
 	struct clu_buf text;
-	char digest[CONSOLE_DIGEST_SIZE]; /* "": there is no file */
+	char digest[TASK_SECRET_SIZE]; /* "": there is no file */
 };
 
 static const struct clu_node *find_resource(const struct clu_node *parent, const char *name)
@@ -91,7 +93,7 @@ static struct console_answer open_router(const struct console_call *c, struct ro
 		snprintf(ret->file, sizeof(ret->file), "%s", file);
 	ret->runs = !strcmp(running, ret->file);
 	r = clu_store_read(ret->file, CONSOLE_MAX_LVS_FILE, &ret->text);
-	if (r >= 0 && !console_digest(clu_buf_text(&ret->text), ret->text.len, ret->digest))
+	if (r >= 0 && !task_digest(clu_buf_text(&ret->text), ret->text.len, ret->digest))
 		r = -ENOMEM;
 	if (r < 0 && r != -ENOENT)
 		return console_error(500, "Cannot read %s: %s", ret->file, strerror(-r));
@@ -205,7 +207,7 @@ static int write_like(const struct router *r, const char *suffix, const char *te
 	if (stat(r->file, &st) && errno != ENOENT)
 		return -errno;
 	snprintf(path, sizeof(path), "%s%s", r->file, suffix);
-	code = console_write_file(path, text, len, st.st_mode & 0777);
+	code = task_write_file(path, text, len, st.st_mode & 0777);
 	return code >= 0 && chown(path, st.st_uid, st.st_gid) ? -errno : code;
 }
 
@@ -238,7 +240,7 @@ static struct console_answer replace(const struct router *r, const json_t *argum
 	const char *text = console_string(arguments, "text");
 	struct console_finding found = { .arguments = arguments };
 	struct clu_buf said = CLU_BUF_INIT, older = CLU_BUF_INIT;
-	char digest[CONSOLE_DIGEST_SIZE], old_path[PATH_MAX + 8];
+	char digest[TASK_SECRET_SIZE], old_path[PATH_MAX + 8];
 	bool differs = *r->digest && strcmp(text, clu_buf_text(&r->text)) != 0; /* a second try keeps the former file */
 	bool has_older, tells_pulse = !r->runs && clu_running("pulse"), reloaded = r->runs;
 	bool reloads_fos = tells_pulse && console_fos_serves();
@@ -258,7 +260,7 @@ static struct console_answer replace(const struct router *r, const json_t *argum
 	if (r->of_cluster && !r->runs)
 		clu_buf_str(&found.effect, "The router does not run on this node, and only this node's file has changed.\n");
 	return console_ok(json_pack("{s:o, s:b, s:s?, s:o}", "file", clu_json_text(r->file), "reloaded", reloaded, "digest",
-		console_digest(text, strlen(text), digest) ? digest : NULL, "warning",
+		task_digest(text, strlen(text), digest) ? digest : NULL, "warning",
 		clu_json_text(clu_buf_text(&found.effect))));
 }
 
@@ -268,7 +270,7 @@ struct console_answer console_lvs_apply(const struct console_call *c)
 	const char *text = console_string(c->arguments, "text");
 	struct console_answer a;
 	struct router r;
-	int code = console_lock_files();
+	int code = task_lock_files();
 
 	if (code < 0)
 		return console_error(500, "Cannot lock %s: %s", clu_path(CLU_PATH_RUN), strerror(-code));

@@ -20,6 +20,7 @@
 #include "clu_store.h"
 #include "console_keys.h"
 #include "console_verbs.h"
+#include "task_secret.h"
 
 #define CHUNK 45000
 #define WRITE_SECONDS 900
@@ -74,7 +75,7 @@ struct console_answer console_report_begin(const struct console_call *c)
 
 	if (from < 0 || to < from)
 		return console_error(400, "\"since\" and \"until\" must be seconds since 1970, in this order.");
-	if (console_random(id) < 0)
+	if (task_random(id) < 0)
 		return console_error(500, "The kernel gives no random numbers.");
 	lock = enter_folder(LOCK_EX);
 	if (lock == -EWOULDBLOCK)

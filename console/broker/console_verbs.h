@@ -35,13 +35,14 @@ bool console_is_operand(const char *text);
 struct console_answer console_schema(const struct console_call *c);
 struct console_answer console_agent(const struct console_call *c);
 
-/* console_inventory.c */
+/* console_tasks.c. A task is a function of admin/, whose changes go into the audit log. */
+struct console_answer console_run_task(const struct console_call *c, json_t *(*task)(const json_t *arguments));
+struct console_answer console_from_task(json_t *result);
+struct console_answer console_assistants(const struct console_call *c);
+struct console_answer console_assistant(const struct console_call *c);
+struct console_answer console_assistant_query(const struct console_call *c);
 struct console_answer console_inventory(const struct console_call *c);
-
-/* console_fence_test.c */
 struct console_answer console_fence_test(const struct console_call *c);
-
-/* console_postgres.c */
 struct console_answer console_postgres_prepare(const struct console_call *c);
 
 /* console_events.c */
@@ -74,8 +75,6 @@ struct console_answer console_config_apply(const struct console_call *c);
 /* console_setup.c */
 struct console_answer console_setup_get(const struct console_call *c);
 struct console_answer console_setup(const struct console_call *c);
-/* Why this node cannot be set up, or NULL. */
-const char *console_setup_obstacle(void);
 
 /* console_peer.c. The broker adds the code to the answer. */
 struct console_answer console_consent(const struct console_call *c);
@@ -105,17 +104,10 @@ struct console_answer console_pulse_judge_restart(const struct console_call *c);
 bool console_fos_serves(void);
 
 /* console_draft.c. The functions that return int give 0 or a negative errno. */
-#define CONSOLE_DIGEST_SIZE 65
-/* SHA-256 in hexadecimal. */
-bool console_digest(const void *data, size_t len, char ret[CONSOLE_DIGEST_SIZE]);
 /* A path under which root reads the text until the job ends. It is never on a disk. */
 int console_draft_open(const char *text, char ret[PATH_MAX]);
 /* Appends what a tool said, with `name` in the place of the draft's path. */
 void console_draft_rename(const char *said, const char *path, const char *name, struct clu_buf *ret);
-/* Waits until no other job writes files. The lock ends with the job. */
-int console_lock_files(void);
-/* Durably, and with its folder. */
-int console_write_file(const char *path, const void *data, size_t len, mode_t mode);
 struct console_answer console_write_json(const char *path, const json_t *content); /* for root alone */
 
 #define CONSOLE_RUN(out, err, ...) console_run((const char *[]){ __VA_ARGS__, NULL }, out, err)

@@ -47,6 +47,9 @@ const struct console_route console_routes[CONSOLE_NVERBS] = {
 	[CONSOLE_REPORT] = { "POST", "/api/report", CONSOLE_ADMIN, SMALL },
 	[CONSOLE_REPORT_PART] = { "GET", "/api/report/part", CONSOLE_ADMIN, SMALL },
 	[CONSOLE_POSTGRES] = { "POST", "/api/postgres/prepare", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_ASSISTANTS] = { "GET", "/api/assistants", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_ASSISTANT] = { "POST", "/api/assistant", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_ASSISTANT_QUERY] = { "POST", "/api/assistant/query", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 };
 
 const char *console_role_name(enum console_role role)

@@ -2,14 +2,11 @@
 #include "config.h"
 
 #include <errno.h>
-#include <grp.h>
-#include <pwd.h>
 #include <seccomp.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <unistd.h>
 
 #include "console_sandbox.h"
+#include "task_host.h"
 
 /* By name, since architectures differ in which of these they have. */
 static const char *const allowed[] = { "accept", "accept4", "brk", "clock_gettime", "clock_gettime64", "close", "epoll_ctl",
@@ -42,27 +39,21 @@ static int limit_system_calls(bool opens_files)
 	return r;
 }
 
-int console_drop_root(struct clu_buf *why)
+static int drop_root(struct clu_buf *why)
 {
-	const struct passwd *pw = getpwnam(CONSOLE_FRONT_USER);
-	int r = 0;
+	int r = task_drop_root(CONSOLE_FRONT_USER);
 
-	if (!pw || !pw->pw_uid || !pw->pw_gid) {
+	if (r == -ENOENT)
 		clu_buf_str(why, "the unprivileged user " CONSOLE_FRONT_USER " is missing; create it: "
 				 "useradd --system --user-group " CONSOLE_FRONT_USER);
-		return -ENOENT;
-	}
-	if (chdir("/") || setgroups(0, NULL) || setresgid(pw->pw_gid, pw->pw_gid, pw->pw_gid) ||
-		setresuid(pw->pw_uid, pw->pw_uid, pw->pw_uid) || prctl(PR_SET_DUMPABLE, 0))
-		r = -errno;
-	if (r < 0)
+	else if (r < 0)
 		clu_buf_printf(why, "cannot drop privileges: %s", strerror(-r));
 	return r;
 }
 
 int console_sandbox(bool opens_files, struct clu_buf *why)
 {
-	int r = console_drop_root(why);
+	int r = drop_root(why);
 
 	if (!r && (r = limit_system_calls(opens_files)) < 0)
 		clu_buf_printf(why, "cannot limit system calls: %s", strerror(-r));

@@ -11,6 +11,5 @@
 
 /* Becomes CONSOLE_FRONT_USER, without groups, and limits the system calls. 0, or a negative errno and why. */
 int console_sandbox(bool opens_files, struct clu_buf *why);
-int console_drop_root(struct clu_buf *why); /* only the change of user */
 
 #endif

@@ -68,12 +68,13 @@ const outcomeNotices = ({ outcome = [], services, rehearsed }) => [
 const plainFindings = (check) => check.findings.findings.filter(({ severity }) => severity !== "note")
   .map(({ severity, message }) => notice(severity === "error" ? "bad" : "warn", message));
 
-/** @param {Draft} draft @param {{resolved?: RegExp}} [assistant] with the warnings of the rehearsal that its own steps resolve */
+/** @param {Draft} draft @param {{starts_later: string[]}} [assistant] with the services that only its own steps start */
 export function review(draft, assistant) {
   if (!draft.changed) return empty("The draft is the same as the version in force.");
   const plain = assistant && draft.check.data && plainFindings(draft.check.data);
   return [plain, loaded(draft.check, (/** @type {Check} */ { difference }) => difference && [
-    ...outcomeNotices({ ...difference, outcome: difference.outcome?.filter(({ text }) => !assistant?.resolved?.test(text)) }),
+    ...outcomeNotices({ ...difference,
+      outcome: difference.outcome?.filter(({ service = "" }) => !assistant?.starts_later.includes(service)) }),
     changesOf(draft)?.length ? table(["Where", "Change", "Effect"], (changesOf(draft) || []).map((change) => ({ key: change.path, cells: [
       change.where || change.path,
       changeText(change),

@@ -46,7 +46,7 @@ function machineCard(state, plan, node, i) {
   return h("div.card.form", { "data-key": `node${i + 1}` },
     h("div.heading", null, h("h2", null, local ? "This machine" : `Node ${node.name || (plan.first ? i + 1 : "to add")}`),
       !local && plan.machines.length > 2 && button("Remove", remove)),
-    !local && codeField(node, "In that machine's console choose \"Join a cluster\", then \"Make a code\"."),
+    !local && codeField(node, "Run \"hawser join\" on that machine, or choose \"Join a cluster\" in its console."),
     h("div.fields", null,
       input(node, "name", "Node name", "Every node must resolve it."),
       !plan.first && deviceChoice(state, node),

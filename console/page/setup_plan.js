@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-// What the assistant was told, the cluster.conf that follows from it, and the steps that carry it out. Nothing is drawn here.
+// What the assistant was told, and the steps that carry it out. Nothing is drawn here.
 import { call } from "./api.js";
 import { Draft } from "./config_draft.js";
 import { redraw } from "./store.js";
@@ -18,74 +18,13 @@ import { redraw } from "./store.js";
  * @property {{data?: any, error?: string}} said its answer to the last step
  */
 
-// All nodes start within this time, or are fenced.
-const JOIN_DELAY_S = 60;
-const EMPTY = `<?xml version="1.0"?>
-<cluster name="" config_version="1">
-  <fence_daemon post_join_delay="${JOIN_DELAY_S}"/>
-  <clusternodes/>
-  <fencedevices/>
-  <rm persistent_states="1"/>
-</cluster>
-`;
-
 /** @param {string} name @returns {Machine} */
 export const machine = (name) =>
-  ({ name, code: "", device: "", agent: "fence_ipmilan", ipaddr: "", login: "", passwd: "", options: "lanplus=1", port: "", said: {} });
-
-/** @param {Draft} draft @param {Element} parent @param {string} tag @param {Record<string, string>} [attributes] */
-function add(draft, parent, tag, attributes = {}) {
-  const element = draft.append(parent, tag);
-  for (const [name, value] of Object.entries(attributes)) {
-    if (value) element.setAttribute(name, value);
-  }
-  return element;
-}
+  ({ name, code: "", device: "", agent: "fence_ipmilan", ipaddr: "", login: "", passwd: "", options: "", port: "", said: {} });
 
 /** @param {Machine} node */
-const optionsOf = ({ name, options }) => Object.fromEntries(options.split(" ").filter(Boolean).map((word) => {
-  const [, key, value] = word.match(/^([a-z_][\w-]*)=(.+)$/i) || [];
-  if (!key) throw new Error(`${name}: write each further parameter as KEY=VALUE.`);
-  if (/passw/.test(key) && !/(script|file)$/.test(key)) throw new Error(`${name}: the password has a field of its own.`);
-  return [key, value];
-}));
-
-/** @param {Draft} draft @param {Element} element the <clusternode> @param {Machine} node */
-function addFencing(draft, element, node) {
-  const { agent, ipaddr, login, passwd, port } = node;
-  const root = element.ownerDocument.documentElement;
-  const name = node.device || `power-${node.name}`;
-  if (!node.device && !agent) return;
-  if (!node.device) {
-    add(draft, root.querySelector("fencedevices") || add(draft, root, "fencedevices"), "fencedevice",
-      { name, agent, ipaddr, login, passwd, ...optionsOf(node) });
-  }
-  add(draft, add(draft, element.querySelector("fence") || add(draft, element, "fence"), "method", { name: "power" }), "device", { name, port });
-}
-
-/** @param {Element} root */
-const nodeElements = (root) => [...root.querySelectorAll("clusternodes > clusternode")];
-
-/** @param {Draft} draft @param {string} name @param {string} value */
-function setFenceDefault(draft, name, value) {
-  const root = /** @type {Element} */ (draft.root);
-  const daemon = root.querySelector(":scope > fence_daemon") || draft.append(root, "fence_daemon");
-  if (!daemon.hasAttribute(name)) daemon.setAttribute(name, value);
-}
-
-/**
- * A single node would lose quorum when a second one is added, and the two would survive no loss.
- * @param {Draft} draft
- */
-function makePair(draft) {
-  const root = /** @type {Element} */ (draft.root);
-  if (nodeElements(root).length !== 2 || root.querySelector("quorumd, qdevice, cman[auto_tie_breaker]")) return;
-  const cman = root.querySelector(":scope > cman") || draft.append(root, "cman");
-  cman.setAttribute("two_node", "1");
-  cman.setAttribute("expected_votes", "1");
-  // A node that boots alone then never fences a peer that may be serving.
-  setFenceDefault(draft, "two_node_boot_wait", "-1");
-}
+const described = ({ name, device, agent, ipaddr, login, passwd, options, port }) =>
+  (device ? { name, fence: { device, port } } : { name, options, fence: { agent, ipaddr, login, passwd, port } });
 
 export class Plan {
   /** @param {Machine[]} machines */
@@ -134,27 +73,16 @@ export class Plan {
   }
 
   async describeCluster() {
-    const draft = new Draft({ version: 0, xml: EMPTY });
-    const root = /** @type {Element} */ (draft.root);
-    root.setAttribute("name", this.name);
-    this.machines.forEach((node, i) =>
-      addFencing(draft, add(draft, root.children[1], "clusternode", { name: node.name, nodeid: `${i + 1}` }), node));
-    makePair(draft);
-    const xml = draft.serialize();
+    const { xml } = await call("setup/step", { step: "describe", name: this.name, machines: this.machines.map(described) });
     return { xml, findings: await call("setup/step", { step: "validate", xml }) };
   }
 
   async describeNode() {
-    const [node] = this.machines;
     const change = new Draft(await call("config"));
-    const find = () => nodeElements(/** @type {Element} */ (change.root)).find((e) => e.getAttribute("name") === node.name);
-    if (find()) return {};
-    const nodeid = `${Math.max(...nodeElements(/** @type {Element} */ (change.root)).map((e) => Number(e.getAttribute("nodeid")))) + 1}`;
-    change.setText((await call("setup/step", { step: "addnode", xml: change.text, node: node.name, nodeid })).xml);
-    addFencing(change, /** @type {Element} */ (find()), node);
-    makePair(change);
-    setFenceDefault(change, "post_join_delay", String(JOIN_DELAY_S));
-    change.commit();
+    const machines = this.machines.map(described);
+    const { xml, changed } = await call("setup/step", { step: "describe", xml: change.text, machines });
+    if (!changed) return {};
+    change.setText(xml);
     return { change };
   }
 

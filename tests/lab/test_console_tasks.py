@@ -87,6 +87,8 @@ def answer(page, **answers):
         tags = page.until("the question " + name, lambda name=name: page.script(
             "return [...document.querySelectorAll(`main [name=${arguments[0]}]`)].map((e) => e.tagName)", name))
         (page.choose if tags == ["SELECT"] else page.fill)("main %s[name=%s]" % (tags[-1], name), value)
+        page.until("the next questions", lambda: page.driver.execute_async_script(
+            "requestAnimationFrame(() => arguments[0](!document.querySelector('[aria-busy]')))"))
 
 
 def finish(site, service):
@@ -114,7 +116,13 @@ def test_a_web_server_is_set_up_and_edited(site, page, ends, tmp_path):
         answer(page, address=address)
         page.click("Review")
         page.see(why, "[data-key=address]")
-    answer(page, address=VIP, storage=storage, mountpoint=MOUNT, config=MOUNT + "/nginx.conf")
+    site.n1.write("/etc/shop.conf", NGINX)
+    answer(page, address=VIP, config="/etc/shop.conf")
+    page.click("Review")
+    page.see("service:web could not start on n2")
+    assert page.script("return document.querySelector('button[data-key=Apply]').title") == "The probe found faults."
+    page.click("Back")
+    answer(page, storage=storage, mountpoint=MOUNT, config=MOUNT + "/nginx.conf")
     page.see(MARKUP + ": ext4, 256 MiB", "[data-key=storage]")
     assert "Not every node" not in page.text()
     page.click("Review")

@@ -89,7 +89,7 @@ EFFECTS = {
     "--drain n3|fence_node n3": lambda _, now: now.web in (["n1"], ["n2"]),
     "ccs_tool put": lambda was, now: len(now.mail) == 1 and now.web == was.web,
     "ccs_tool remove": lambda was, now: not now.mail and now.web == was.web,
-    "ccs_tool update": in_files('recovery="restart"'),
+    "hawser apply": in_files('recovery="restart"'),
     "ccs_tool rollback": in_files('recovery="relocate"'),
     "maintenance on": in_files('maintenance="1"'),
     "maintenance off": in_files('maintenance="1"', 0),
@@ -136,5 +136,5 @@ def test_the_guides_commands_work():
 
 
 def test_the_contents_name_every_page():
-    installed = [os.path.basename(p) for p in glob.glob(GUIDE + "/*") if not p.endswith(".png")]
+    installed = [os.path.basename(p) for p in glob.glob(GUIDE + "/*") if not p.endswith((".png", ".svg"))]
     assert sorted(pages() + ["README.md"]) == sorted(installed)

@@ -105,7 +105,7 @@ def packages_of_this_tree():
 
 @pytest.fixture(name="cluster", scope="module")
 def a_cluster_from_packages(machines, debs):
-    """n1 and n2, set up as the README says."""
+    """n1 and n2, with one service."""
     with machines(debs) as cluster:
         cluster.set_up()
         yield cluster

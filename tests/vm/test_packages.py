@@ -12,7 +12,7 @@ from hawservm import vm_cluster, vm_kernel, vm_packages
 
 pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                                 reason="release tier: HAWSER_VM_ROUNDS=1 (compiles the tree once more)")
-INSTALL = "cd /debs && yes | %s" % vm_cluster.readme_commands()[0]
+INSTALL = "cd /debs && yes | %s" % vm_cluster.install_command()
 CONF = "/etc/cluster/cluster.conf"
 
 

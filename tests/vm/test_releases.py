@@ -69,7 +69,7 @@ def test_packages_build_and_install_beside_pacemaker(empty):
 
     conflicts = empty.sh("%s/tests/vm/file_conflicts.sh /root/theirs %s/../*.deb" % (TREE, TREE), 900, online=True)
     assert conflicts.out == ""
-    ours = "cd %s/.. && %s" % (TREE, vm_cluster.readme_commands()[0])
+    ours = "cd %s/.. && %s" % (TREE, vm_cluster.install_command())
     theirs = "apt-get install --no-install-recommends " + CLUSTER_PACKAGES
     # Downloads alone use the host's network: a package may start a daemon.
     empty.sh("%s --download-only && %s --download-only --no-install-recommends" % (theirs, ours), 1800, online=True)

@@ -28,17 +28,10 @@ status) kill -0 "$(cat /run/web.pid)" ;;
 esac
 """
 
-# scp -rp FOLDER HOST:PARENT: the host carries it.
-SCP = """#!/bin/sh
-tar -C "${2%%/*}" -cf %s/scp.tar "${2##*/}" && echo "$3" >%s/scp.to
-""" % (INSIDE, INSIDE)
 
-
-def readme_commands() -> list[str]:
-    """What the README has an administrator type."""
-    found = re.findall(r"^    (\S.*?) +# ([1-6])\.", vm_packages.readme(), re.M)
-    assert [number for _, number in found] == list("123456"), "the README has no six numbered commands any more"
-    return [command for command, _ in found]
+def install_command() -> str:
+    """As the README has it."""
+    return re.findall(r"^    (apt install \./hawser_.*?) +#", vm_packages.readme(), re.M)[0]
 
 
 class Cluster:
@@ -67,31 +60,18 @@ class Cluster:
         self.each("cp %s /root" % names)
 
     def set_up(self) -> None:
-        """The README's six commands, as it has them."""
+        """By hand, as every release allows. tests/lab/test_front_door.py has the README's way."""
         first, second = self.machines
         self.give(self.debs)
-        install, create, edit, key, copy, enable = readme_commands()
-        self.each("cd /root && yes | bash -c '%s'" % install, 900)
-        first.sh(create.replace("fence_ipmilan", "fence_vm"))
-        self._edit_when_asked(first)
-        first.sh(edit)
-        first.sh(key)
-        first.write("/usr/local/bin/scp", SCP, 0o755)
-        first.sh(copy)
-        with open(first.folder + "/scp.to", encoding="ascii") as f:
-            assert f.read() == second.name + ":/etc/\n"
-        shutil.copy(first.folder + "/scp.tar", second.folder)
-        second.sh("tar -C /etc -xpf %s/scp.tar" % INSIDE)
-        self.each(enable, 900)
+        self.each("cd /root && yes | bash -c '%s'" % install_command(), 900)
+        first.sh("ccs_tool create -2 -n 2 -f fence_vm web && cman_tool keygen")
+        first.write("/etc/cluster/web.sh", WEB, 0o755)
+        first.write("/etc/cluster/cluster.conf", fill_in(first.sh("cat /etc/cluster/cluster.conf").out), 0o640)
+        first.sh("tar -C /etc -cf %s/cluster.tar cluster" % INSIDE)
+        shutil.copy(first.folder + "/cluster.tar", second.folder)
+        second.sh("tar -C /etc -xpf %s/cluster.tar" % INSIDE)
+        self.each("systemctl enable --now hawser.target", 900)
         self.wait_whole()
-
-    @staticmethod
-    def _edit_when_asked(machine: Debian) -> None:
-        """An `editor` that fills in what `ccs_tool create` leaves open, and adds a service."""
-        machine.write("/etc/cluster/web.sh", WEB, 0o755)
-        text = machine.sh("cat /etc/cluster/cluster.conf").out
-        machine.write("/root/filled-in", fill_in(text))
-        machine.write("/usr/local/bin/editor", "#!/bin/sh\ncp /root/filled-in \"$1\"\n", 0o755)
 
     def wait_whole(self) -> None:
         """Both are members and in the fence domain, and the service runs."""

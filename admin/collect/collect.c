@@ -74,9 +74,10 @@ static json_t *read_outlook(struct collector *c)
 {
 	json_t *outlook = status_outlook(c->effort == COLLECT_RECHECK);
 
-	if (c->effort != COLLECT_WHOLE || !json_array_size(GET(outlook, "findings")))
+	if (c->effort != COLLECT_WHOLE ||
+		(!json_array_size(GET(outlook, "findings")) && !json_integer_value(GET(outlook, "maintenance_since"))))
 		return outlook;
-	/* The operator may have just fixed them. */
+	/* The operator may have just fixed them. In maintenance mode only a new check asks the agents. */
 	json_decref(outlook);
 	return status_outlook(true);
 }

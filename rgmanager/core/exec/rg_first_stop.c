@@ -27,8 +27,7 @@ bool rg_first_stop_waits(const struct rg *rg, const struct rg_svc *s)
 	if (!me || !me->answers || !me->ready || rg->opt.assumes_answers || !s->policy || !s->policy->has_storage ||
 		!rg_ids_has(&s->init_wait, rg->self))
 		return false;
-	return !me->checked || rg_obstacle_at(s, rg->self, RG_DATA_IN_USE) ||
-	       rg_obstacle_weight(rg_obstacle_at(s, rg->self, RG_ACTIVE_THERE));
+	return !me->checked || rg_first_stop_obstacle(s, rg->self);
 }
 
 /* OCF demands that "not running" means cleanly stopped. Init scripts make no such promise, and LVM's stop also removes tags. */

@@ -155,12 +155,19 @@ static bool is_outdated(const struct rg *rg)
 	return p->began.version != rg->cluster.version;
 }
 
+static bool blocks_start(const struct rg *rg, const struct rg_requirement *q)
+{
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, q->svc);
+
+	return q->res_id && s && !s->owner && !rg->cluster.maintenance && rg_has(&rg->cluster, RG_F_ANSWERS);
+}
+
 /* COMPAT: version 7 would show what starts at boot as active. */
 static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 {
 	if (q->answer == CLU_A_AT_BOOT)
 		return rg_has(&rg->cluster, RG_F_ANSWERS);
-	if (q->answer == CLU_A_ACTIVE && !is_stray(rg, q))
+	if (q->answer == CLU_A_ACTIVE && !is_stray(rg, q) && !blocks_start(rg, q))
 		return false;
 	return q->answer == CLU_A_IN_USE || !rg_is_own_work(rg, q);
 }
@@ -558,6 +565,19 @@ const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t no
 		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc))
 			return result->findings[i]->why;
 	return NULL;
+}
+
+const char *rg_preflight_remedy(const struct rg *rg, const struct rg_obstacle *o)
+{
+	const Hawser__RgPreflight *result = rg_preflight_of(rg, o->nodeid);
+
+	for (size_t i = 0; result && i < result->n_findings; i++) {
+		const Hawser__RgFinding *f = result->findings[i];
+
+		if (!f->at_boot && !strncmp(o->why, f->file, strlen(f->file)) && o->why[strlen(f->file)] == ' ')
+			return f->remedy;
+	}
+	return "findmnt, lsblk and ip address show it";
 }
 
 uint64_t rg_maintenance_since_us(const struct rg *rg)

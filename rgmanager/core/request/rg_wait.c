@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What a service waits for, and the command that ends the wait. */
+#include "rg_preflight.h"
 #include "rg_request_priv.h"
 
 #define REMEDY_STEPS_MAX 8 /* services that one remedy follows */
@@ -167,8 +168,8 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 	if (!s->n_obstacles || !s->policy)
 		return NULL;
 	for (unsigned i = 0; i < s->init_wait.n; i++)
-		if (rg_obstacle_at(s, s->init_wait.id[i], RG_DATA_IN_USE))
-			return rg_obstacle_at(s, s->init_wait.id[i], RG_DATA_IN_USE);
+		if (rg_first_stop_obstacle(s, s->init_wait.id[i]))
+			return rg_first_stop_obstacle(s, s->init_wait.id[i]);
 	if (s->planned)
 		return NULL;
 	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->owner == rg->self && rg_change_awaits_answers(rg, s)))
@@ -184,8 +185,8 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		return false;
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
 	if (o->kind == RG_ACTIVE_THERE)
-		clu_buf_printf(&remedy->text, "on %s, unmount or remove it; findmnt and ip address show it",
-			rg_node_name(rg, o->nodeid));
+		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
+			rg_preflight_remedy(rg, o));
 	else
 		clu_buf_printf(&remedy->text, "disable %s, stop that process on %s, copy its data if needed, then enable it",
 			s->name, rg_node_name(rg, o->nodeid));

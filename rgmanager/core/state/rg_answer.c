@@ -74,6 +74,13 @@ const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t n
 	return NULL;
 }
 
+const struct rg_obstacle *rg_first_stop_obstacle(const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_obstacle *active = rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE);
+
+	return rg_obstacle_weight(active) ? active : rg_obstacle_at(s, nodeid, RG_DATA_IN_USE);
+}
+
 const struct rg_node *rg_round_laggard(const struct rg_cluster *c, uint64_t round)
 {
 	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++)

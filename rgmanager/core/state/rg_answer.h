@@ -40,6 +40,8 @@ uint64_t rg_obstacle_weight(const struct rg_obstacle *o);
 const struct rg_obstacle *rg_worst_obstacle(const struct rg_svc *s, uint32_t nodeid); /* NULL: none has a weight */
 /* What forbids a start on the node. The owner's own obstacle does not count: its stop may end that. NULL: nothing. */
 const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t nodeid);
+/* What the node's first stop of a new service waits for; NULL: nothing. */
+const struct rg_obstacle *rg_first_stop_obstacle(const struct rg_svc *s, uint32_t nodeid);
 /* A member that has not answered the round; NULL: all have. */
 const struct rg_node *rg_round_laggard(const struct rg_cluster *c, uint64_t round);
 

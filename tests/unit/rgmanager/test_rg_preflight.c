@@ -37,8 +37,8 @@ static const char *fault_of(const char *line)
 	char question = *line;
 
 	if (!strcmp(line, MISPLACED))
-		return "a00000001\n";
-	if (question == 'A' || question == 'D')
+		return "a00000001\n\tumount /mnt\n";
+	if (question == 'A' || question == 'D' || question == 'V')
 		return "a\n";
 	if (question == 'F')
 		return "b\n";
@@ -403,6 +403,43 @@ static void a_new_service_ends_no_server_that_has_data_below_its_mount_point(voi
 	w_free(w);
 }
 
+static void a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, MISPLACED);
+	assert_false(w_logged(w, "n2 stop fs:f"));
+	assert_non_null(strstr(w_told(w, 3, DB)->remedy, "umount /mnt"));
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_member_outside_of_the_domain_keeps_its_volume(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w_config(w, HEAD("2") DOMAINS "<service name='db' domain='only2'><lvm name='v' vg_name='vg'/></service>" TAIL);
+	answer_all(w, NULL);
+	assert_true(w_logged(w, "n2 stop lvm:v"));
+	assert_false(w_logged(w, "n3 stop lvm:v"));
+	assert_non_null(strstr(w->preflight[3].input, "V\tlvm:vg\tambiguous\n"));
+	w_free(w);
+}
+
+static void a_volume_that_is_active_elsewhere_blocks_the_start(void **state)
+{
+	const char *conf = HEAD("1") "<service name='db' autostart='0'><lvm name='v' vg_name='vg'/></service>" TAIL;
+	struct world *w = checked(conf, NULL);
+	uint64_t op = w_op(w, 1, "enable", DB, 1);
+
+	answer_all(w, "V");
+	assert_int_equal(w_result(w, op), RG_EAGAIN);
+	assert_non_null(strstr(w_told(w, 3, DB)->wait, "the volume vg is active on n2"));
+	w_free(w);
+}
+
 static void a_mount_at_boot_is_reported_and_bars_no_start(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, "F");
@@ -491,6 +528,9 @@ int main(void)
 		cmocka_unit_test(a_failed_start_counts_until_one_succeeds_there),
 		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),
 		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),
+		cmocka_unit_test(a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place),
+		cmocka_unit_test(a_member_outside_of_the_domain_keeps_its_volume),
+		cmocka_unit_test(a_volume_that_is_active_elsewhere_blocks_the_start),
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
 		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),
 		cmocka_unit_test(a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start),

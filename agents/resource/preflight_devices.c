@@ -151,6 +151,18 @@ static bool is_mounted_on(const struct mount_entry *e, const char *folder)
 	return !strcmp(path, e->dir) || (realpath(path, real) && !strcmp(real, e->dir));
 }
 
+static bool is_writable(const struct mount_entry *e)
+{
+	FILE *f = setmntent("/proc/self/mounts", "re");
+	bool writable = !f;
+
+	for (const struct mntent *m; !writable && (m = getmntent(f));)
+		writable = !strcmp(m->mnt_dir, e->dir) && hasmntopt(m, "rw");
+	if (f)
+		endmntent(f);
+	return writable;
+}
+
 /* A container or a lazy unmount keeps it out of the table. If this node is a container, the mount may be another node's. */
 static bool kernel_has_file_system(dev_t number)
 {
@@ -182,6 +194,7 @@ enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *mi
 {
 	const char *folder = arguments[1] && *arguments[1] == '/' ? arguments[1] : NULL;
 	bool ambiguous = arguments[2] && !strcmp(arguments[2], CLU_PREFLIGHT_AMBIGUOUS);
+	bool only_writers = arguments[2 + ambiguous] && !strcmp(arguments[2 + ambiguous], CLU_PREFLIGHT_WRITERS);
 	dev_t number = device_number(arguments[0]);
 
 	if (!number || (ambiguous && is_nodes_own(number)) ||
@@ -191,11 +204,15 @@ enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *mi
 		/* The mounts of Btrfs have numbers of their own. */
 		if (e->dev != number && (strcmp(e->type, "btrfs") != 0 || device_number(e->source) != number))
 			continue;
+		if (only_writers && !is_writable(e))
+			continue;
 		advise(ambiguous ? "if it is this node's own disk, list it in /etc/fstab; else umount" : "umount", e->dir, detail);
 		*misplaced = folder && !is_mounted_on(e, folder);
 		if (!*misplaced)
 			return CLU_A_ACTIVE;
 	}
+	if (!*misplaced && only_writers)
+		return CLU_A_UNKNOWN;
 	if (!*misplaced && folder && !ambiguous && kernel_has_file_system(number)) {
 		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "end the container that has it, or its users after a lazy unmount");
 		*misplaced = true;

@@ -43,6 +43,7 @@ enum clu_question {
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */
 #define CLU_PREFLIGHT_AMBIGUOUS "ambiguous"
+#define CLU_PREFLIGHT_WRITERS "writers" /* the last argument for a device: only a writable mount counts */
 
 enum clu_port_flag {
 	CLU_PORT_AS_WRITTEN = 'w', /* no agent binds the server to the addresses of its service */

@@ -66,6 +66,11 @@ expect 0 '^a\+$' unshare -m sh -c 'mount -n --bind "$0/run" /run && printf "S\ta
 if mknod "$tmp/mounted" b "$(stat -c %Hd /proc)" "$(stat -c %Ld /proc)" 2>/dev/null && mknod "$tmp/idle" b 240 99; then
 	expect 0 '^a\+\?$' ask "D $tmp/"{mounted,idle,plain}
 	expect 0 '^aa00000001$' ask "D $tmp/mounted "{/proc/,/srv}
+	# shellcheck disable=SC2016
+	expect 0 '^a\?$' unshare -m sh -c 'mount -n -t tmpfs none "$0/real" && mknod "$0/small" b $(stat -c "%Hd %Ld" "$0/real") &&
+		for mode in rw ro; do
+			mount -n -o remount,$mode "$0/real" && printf "D\t%s\t-\twriters\n" "$0/small" | ./hawser-preflight
+		done | cut -f 1 | tr -d "\n"' "$tmp"
 fi
 
 # A reader is no obstacle to a mount, and a writer is. A folder with a mount on it is not looked at.

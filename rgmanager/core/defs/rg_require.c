@@ -179,15 +179,18 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 	struct clu_buf arguments = CLU_BUF_INIT;
 
 	if (!value || strpbrk(value, "\t\n") || strpbrk(r->identity, "\t\n") || !clu_res_is_exclusive(&r->res) ||
-		r->sharing == RG_SHARED || clu_res_is_read_only(&r->res))
+		(r->sharing == RG_SHARED && !clu_res_is_read_only(&r->res)))
 		return false;
 	if (clu_res_device(&r->res)) {
 		bool ambiguous = !w->may_run && is_local_name(value);
 
 		clu_buf_printf(&arguments, "%s\t%s%s", value, folder && !strpbrk(folder, "\t\n") ? folder : CLU_PREFLIGHT_NONE,
 			ambiguous ? "\t" CLU_PREFLIGHT_AMBIGUOUS : "");
+		/* Even a read-only mount replays the journal, and must not do so under a writer. */
+		if (clu_res_is_read_only(&r->res))
+			clu_buf_str(&arguments, "\t" CLU_PREFLIGHT_WRITERS);
 		add_idle(w, CLU_Q_IDLE_DEVICE, &arguments, value, r->identity);
-		if (!ambiguous)
+		if (!ambiguous && !clu_res_is_read_only(&r->res))
 			add(w, CLU_Q_BOOT_MOUNT, value);
 	} else if (clu_res_is(&r->res, CLU_RES_ADDRESS)) {
 		clu_buf_printf(&arguments, "address=%s", value);

@@ -11,6 +11,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "clu_finding.h"
 #include "clu_path.h"
 #include "cman_check_selinux.h"
 #include "clu_running.h"
@@ -35,6 +36,7 @@ void cman_check_add(struct cman_findings *ret, const char *part, enum cman_verdi
 		return;
 	f = &ret->f[ret->n++];
 	f->part = part;
+	f->origin = NULL;
 	f->verdict = verdict;
 	va_start(ap, fmt);
 	vsnprintf(f->text, sizeof(f->text), fmt, ap);
@@ -52,6 +54,12 @@ void cman_check_remedy(struct cman_findings *ret, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(f->remedy, sizeof(f->remedy), fmt, ap);
 	va_end(ap);
+}
+
+void cman_check_origin(struct cman_findings *ret, json_t *finding)
+{
+	if (ret->n && ret->n < CMAN_CHECK_MAX)
+		ret->f[ret->n - 1].origin = json_incref(finding);
 }
 
 /* Each line of what another part of the program found; it names its remedies itself. */
@@ -179,6 +187,19 @@ static void check_file_in_force(const struct clu_conf *in_force, struct cman_fin
 	clu_buf_free(&errs);
 }
 
+static json_t *finding_json(const struct cman_finding *x, const char *verdict)
+{
+	json_t *f = clu_finding_json(&(struct clu_finding){ x->part, x->verdict >= CMAN_DOUBT ? verdict : "notice",
+		.cause = x->text, .remedy = x->remedy });
+
+	for (const char *const *key = ABOUT("kind", "about", "actions"); x->origin && *key; key++)
+		json_object_set(f, *key, json_object_get(x->origin, *key));
+	/* COMPAT: the members of release 1.0.0. */
+	json_object_update_new(f,
+		json_pack("{s:s, s:s, s:o}", "part", x->part, "verdict", verdict, "text", clu_json_text(x->text)));
+	return f;
+}
+
 int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *ret)
 {
 	static const char *const words[] = { "ok", "unknown", "warning", "fault" };
@@ -190,8 +211,7 @@ int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *
 		const struct cman_finding *x = &f->f[i];
 
 		count[x->verdict]++;
-		json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:o}", "part", x->part, "verdict", words[x->verdict],
-						      "text", clu_json_text(x->text), "remedy", clu_json_text(x->remedy)));
+		json_array_append_new(list, finding_json(x, words[x->verdict]));
 		if (json)
 			continue;
 		clu_buf_printf(ret, "%-8s %-9s %s\n", words[x->verdict], x->part, x->text);

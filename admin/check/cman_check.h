@@ -20,6 +20,7 @@ struct cman_finding {
 	enum cman_verdict verdict;
 	char text[800];		/* what is, and why that matters */
 	char remedy[300];	/* what to do; "" when nothing is */
+	json_t *origin;		/* the finding of clu_finding.h that it repeats; NULL: its part is its kind */
 };
 
 struct cman_findings {
@@ -32,6 +33,8 @@ void cman_check_add(struct cman_findings *ret, const char *part, enum cman_verdi
 	const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 /* Of the last one that was added: what to do, with the command that does it. */
 void cman_check_remedy(struct cman_findings *ret, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* The same: takes a reference, which lasts as long as the process. */
+void cman_check_origin(struct cman_findings *ret, json_t *finding);
 
 /* The document in force, and this node's plan for corosync. 0, or a negative errno: no further part can be checked. */
 int cman_check_document(const char *name, const struct cman_overrides *over, struct clu_conf **ret_conf,

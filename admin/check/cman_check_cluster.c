@@ -40,13 +40,15 @@ static bool is_left_out(const json_t *problem, const struct clu_conf *conf, cons
 static void add_problems(const json_t *problems, const struct clu_conf *conf, const char *own_name, struct cman_findings *ret)
 {
 	unsigned begin = ret->n;
-	const json_t *p;
+	json_t *p;
 
-	for (size_t i = 0; i < MOST_LINES && (p = json_array_get(problems, i)); i++)
-		if (!is_left_out(p, conf, own_name))
-			cman_check_add(ret, "cluster", verdict_of(text_of(p, "severity")), text_of(p, "remedy"), "%s: %s",
-				text_of(p, "title"),
-				text_of(p, "cause"));
+	for (size_t i = 0; i < MOST_LINES && (p = json_array_get(problems, i)); i++) {
+		if (is_left_out(p, conf, own_name))
+			continue;
+		cman_check_add(ret, "cluster", verdict_of(text_of(p, "severity")), text_of(p, "remedy"), "%s: %s",
+			text_of(p, "title"), text_of(p, "cause"));
+		cman_check_origin(ret, p);
+	}
 	if (json_array_size(problems) > MOST_LINES)
 		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --problems", "%zu further problems are not listed here",
 			json_array_size(problems) - MOST_LINES);

@@ -66,6 +66,7 @@ static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 	} else {
 		cman_check_remedy(ret, "ccs_tool edit: %s", *text_of(found, "remedy") ? text_of(found, "remedy") : "correct it");
 	}
+	cman_check_origin(ret, found);
 	json_decref(found);
 }
 

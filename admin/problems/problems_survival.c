@@ -143,11 +143,11 @@ static enum answer quorum_without(const struct problems *p, const json_t *lost)
 		return UNKNOWN;
 	if (votes >= number_of(quorum, "quorum"))
 		return YES;
-	/* corosync takes over another tie-breaker only when it starts, and cmand names the setting until then. */
-	if (!is_set(p->outlook, "tie_breaker") || 2 * votes != number_of(quorum, "expected_votes") ||
-		strstr(text_of(quorum, "config_why"), "auto_tie_breaker"))
+	if (json_is_false(GET(quorum, "tie_breaker")) || !is_set(p->outlook, "tie_breaker") ||
+		2 * votes != number_of(quorum, "expected_votes"))
 		return NO;
-	if (!winner)
+	/* corosync takes over another tie-breaker only when it starts. */
+	if (!winner || *text_of(quorum, "config_why"))
 		return UNKNOWN;
 	return has_winner ? YES : NO;
 }

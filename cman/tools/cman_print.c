@@ -98,7 +98,7 @@ json_t *cman_json_status(const struct cman_info *info)
 			json_array_append_new(ports, json_integer(port));
 	return json_pack("{s:s, s:s, s:I, s:i, s:b, s:{s:i, s:I}, s:i, s:i, s:i, s:i, s:i, s:i, s:b, s:b, s:b, s:i, "
 			 "s:s, s:i, s:o,"
-			 " s:o, s:o, s:s, s:s, s:b, s:o, s:s*}",
+			 " s:o, s:o, s:s, s:s, s:b, s:o, s:s*, s:b}",
 			 "version", CMAN_COMPAT_VERSION, "cluster_name", info->cluster_name, "config_version",
 			 (json_int_t)info->config_version, "cluster_id", (int)info->cluster_id, "member",
 			 own && own->member, "ring", "representative", (int)info->ring_rep, "sequence",
@@ -110,7 +110,7 @@ json_t *cman_json_status(const struct cman_info *info)
 			 "node_id", (int)info->own_id, "multicast_addresses", mcast, "node_addresses",
 			 json_addresses(own), "groups", groups, "config_state", info->config_state, "config_why",
 			 info->config_why, "have_state", info->have_state, "ports", ports,
-			 "qnetd", *info->qnetd ? info->qnetd : NULL);
+			 "qnetd", *info->qnetd ? info->qnetd : NULL, "tie_breaker", info->tie_breaker);
 }
 
 static bool is_wanted(const struct cman_nodes_opts *o, const struct cman_info *info, const struct cman_member *m)

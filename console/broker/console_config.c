@@ -11,13 +11,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "admin_json.h"
 #include "ccs_confirm.h"
+#include "ccs_tool_ocf.h"
 #include "ccs_veto.h"
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_secret.h"
 #include "clu_table.h"
 #include "console_verbs.h"
+#include "review_agents.h"
 
 #define ASK_MS 13000
 #define MAX_SECRETS 16384
@@ -179,6 +182,17 @@ static bool restore_secret(xmlAttr *attr)
 	return i < old.n && xmlSetNsProp(attr->parent, attr->ns, attr->name, xmlNodeGetContent((xmlNode *)old.attr[i]));
 }
 
+/* Without the version in force, nothing is known to be new. */
+static void name_instances(xmlDoc *draft)
+{
+	Hawser__CcsdAnswer *said;
+	xmlDoc *old = fetch(0, false, &said).status == 200 ? parse(said->document.data, said->document.len, NULL) : NULL;
+
+	if (old)
+		ccs_ocf_name_instances(ccs_doc_child(xmlDocGetRootElement(old), "rm"),
+			ccs_doc_child(xmlDocGetRootElement(draft), "rm"));
+}
+
 /* The draft as ccsd needs it: with the version after its base, and with its secrets. */
 static struct console_answer prepare(const struct console_call *c, Hawser__CcsdRequest *ret)
 {
@@ -201,23 +215,55 @@ static struct console_answer prepare(const struct console_call *c, Hawser__CcsdR
 				xmlGetLineNo(found.attr[i]->parent), found.attr[i]->name);
 	snprintf(next, sizeof(next), "%lld", (long long)base + 1);
 	xmlSetProp(xmlDocGetRootElement(doc), (const xmlChar *)"config_version", (xmlChar *)next);
+	name_instances(doc);
 	ret->document = serialize(doc);
 	ret->base_version = (uint64_t)base;
 	return (struct console_answer){ 200, NULL };
 }
 
+/* The body has the findings. The version that matters is the one in force, whatever the draft's base. */
+static struct console_answer validate(Hawser__CcsdRequest q)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	Hawser__CcsdAnswer *said, *in_force;
+	struct console_answer a;
+
+	q.base_version = 0;
+	if ((a = ask("check", q, &said)).status != 200 || (a = fetch(0, false, &in_force)).status != 200)
+		return a;
+	a.body = json_loads(said->json, 0, NULL);
+	if (!review_agents(a.body, in_force->document, q.document, &why))
+		return console_error(500, "The draft cannot be checked: %s", clu_buf_text(&why));
+	return a;
+}
+
 struct console_answer console_config_check(const struct console_call *c)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
-	Hawser__CcsdAnswer *findings, *difference;
-	struct console_answer a = prepare(c, &q);
+	Hawser__CcsdAnswer *difference;
+	struct console_answer a = prepare(c, &q), findings = a.status == 200 ? validate(q) : a;
 
-	/* The difference that matters is the one to the version in force. */
+	if (findings.status != 200)
+		return findings;
 	q.base_version = 0;
-	if (a.status != 200 || (a = ask("check", q, &findings)).status != 200 || (a = ask("diff", q, &difference)).status != 200)
+	if ((a = ask("diff", q, &difference)).status != 200)
 		return a;
-	return console_ok(json_pack("{s:o, s:o}", "findings", json_loads(findings->json, 0, NULL), "difference",
+	return console_ok(json_pack("{s:o, s:o}", "findings", findings.body, "difference",
 		json_loads(difference->json, 0, NULL)));
+}
+
+static struct console_answer refuse_errors(const Hawser__CcsdRequest *draft)
+{
+	struct console_answer a = validate(*draft);
+	struct clu_buf errors = CLU_BUF_INIT;
+	const json_t *f;
+
+	/* If another version has come meanwhile, ccsd reports the conflict. */
+	EACH(f, GET(a.body, "findings"))
+		if (text_is(f, "severity", "error") && !text_is(f, "id", "config-version"))
+			clu_buf_printf(&errors, "\ncluster.conf:%lld:%lld: %s", number_of(f, "line"), number_of(f, "column"),
+				text_of(f, "message"));
+	return errors.len ? console_error(400, "The draft is not a valid configuration. Nothing was changed.%s", errors.data) : a;
 }
 
 /* ccsd gives its own reasons for a draft that it cannot read, or whose base is not in force. */
@@ -233,7 +279,7 @@ static struct console_answer ask_for_veto(const Hawser__CcsdRequest *draft)
 		clu_conf_parse(draft->document.data, draft->document.len, "cluster.conf", &new, &errs) == 0 &&
 		ccs_veto(in_force, new, false, &why))
 		return console_error(400, "%s", clu_buf_text(&why));
-	return a;
+	return a.status == 200 && said->version == draft->base_version ? refuse_errors(draft) : a;
 }
 
 static void add_line(void *lines, enum ccs_confirm_line kind, const char *line)

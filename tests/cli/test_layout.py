@@ -236,6 +236,45 @@ def test_a_floor_uses_only_what_lies_below():
     assert not wrong, "bottom to top: %s\n%s" % (" ".join(FLOORS), "\n".join(wrong))
 
 
+def programs():
+    """Each program's floor, by the local.mk that installs it."""
+    lists = re.compile(r"^\w*(?:sbin|libexec)_(?:PROGRAMS|SCRIPTS) \+?=(.*)", re.M)
+    return {os.path.basename(word): os.path.dirname(path) for path in files("local.mk")
+            for words in lists.findall(text(path).replace("\\\n", "")) for word in words.split()}
+
+
+# What a lower floor runs all the same, and why.
+RUNS_UPWARD = {
+    ("ccsd", "hawser-rehearse"): "a reader's request for a difference, which ccsd answers without secrets",
+    ("cman", "cman_tool"): "leave, a verb of cman's own",
+    ("cman", "ccs_tool"): "update, for the historical cman_tool version -r",
+    ("cman", "fence_tool"): "fitness, as a heuristic of corosync-qdevice",
+    ("fenced", "clusvcadm"): "the drain before a drill",
+    ("dlm", "gnbd_export"): "dlm_tool grow",
+    ("rgmanager", "hawser-preflight"): "an agent",
+    ("rgmanager", "lvsd"): "an agent's standby",
+    ("gnbd", "hawser-unit-start"): "the lock spaces on a new import",
+    ("agents", "cman_tool"): "the members, as a site's agent would ask",
+    ("agents", "clusvcadm"): "DRBD's fence-peer handler",
+}
+
+
+def test_a_floor_runs_only_programs_below():
+    homes = programs()
+    named = re.compile(r'(?:HAWSER_(?:SBIN|LIBEXEC)_DIR\s+"|"%s|@sbindir@|@hawserlibexecdir@)/([\w-]+)(?=["\s])')
+    upward = {(path.split("/")[0], name) for path in files(".c", ".h", ".in") for name in named.findall(text(path))
+              if name in homes and floor(homes[name]) > floor(path)}
+    assert homes["clustat"] == "admin" and upward == set(RUNS_UPWARD)
+
+
+def test_nobody_searches_the_sentences_of_a_finding():
+    prose = "(?:(?:config_)?why|cause|remedy|title|waits_for|summary)"
+    search = re.compile(r'\bstr(?:str|ncmp)\((?:\w+\(\w+, "%s"\)|(?:\w+->)?%s),|\b%s\.'
+                        r'(?:includes|startsWith|match|indexOf)\([^`]|\.test\([\w.]*%s\)' % ((prose,) * 4))
+    assert not [path for path in files(".c", ".js")
+                if path.startswith(("admin/", "console/")) and search.search(text(path))]
+
+
 def test_front_and_broker_of_the_console_share_only_the_common_folder():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
              if own.startswith("console/") and room.startswith("console/") and room not in (own, "console/common")]

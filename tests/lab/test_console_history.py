@@ -77,18 +77,27 @@ def test_a_remedy_is_a_button_that_shows_its_preview_first(site, page, words, ti
 
 
 def test_a_button_runs_only_the_first_command_of_a_remedy_and_no_other(page):
-    def request(remedy, kind="service-down"):
-        state = {"node": "n1", "members": [{"name": "n1"}, {"name": "n10"}],
-                 "cluster": {"services": [{"name": "service:a"}, {"name": "service:a b"}]}}
+    def request(*steps, kind="service-down"):
+        problem = {"kind": kind, "remedy": "fence_node n1", "about": {"node": "n10", "daemon": "fenced"},
+                   "actions": [{"verb": verb, "arguments": arguments} for verb, *arguments in steps]}
         return page.driver.execute_async_script("""const [state, problem, done] = arguments;
             import('/remedies.js').then((m) => done(Object.values(m.remedyOf(state, problem)?.request || {})))""",
-                                                state, {"kind": kind, "remedy": remedy, "about": {"node": "n10"}})
-    assert request("clusvcadm -U a b, then clusvcadm -d a b") == ["unfreeze", "a b"]
-    assert request("clusvcadm -e service:a -m NODE --accept-loss") == ["promote", "service:a"]
-    assert request("fence_node n10") == ["fence", "n10"]
-    assert request("fence_ack_manual n10", "node-unfenced") == ["confirm-off", "n10"]
-    for remedy in ("fence_ack_manual n10", "clusvcadm -e service:a -m n1", "systemctl start hawser.target"):
-        assert request(remedy) == []
+                                                {"node": "n1", "members": [{"name": "n1"}]}, problem)
+    assert request(["read-log"], ["unfreeze", "a b"], ["disable", "a b"]) == ["unfreeze", "a b"]
+    for step in ["promote", "service:a"], ["fence", "n10"], ["relocate", "service:a", "n10"]:
+        assert request(step) == step
+    assert request(["confirm-off", "n10"], kind="node-unfenced") == ["confirm-off", "n10"]
+    for step in ["confirm-off", "n10"], ["of-a-later-release", "service:a"], ["join", "n10"]:
+        assert request(step) == []
+
+
+def test_the_review_knows_the_parameters_of_an_agent(site):
+    config = site.admin.ok("/api/config")
+    draft = {"base_version": config["version"], "xml": config["xml"].replace(
+        "</rm>", '<service name="x"><ocf name="x" provider="heartbeat" type="symlink" lnik="/x"/></service></rm>')}
+    found = site.admin.ok("/api/config/check", **draft)["findings"]
+    assert not found["valid"] and "lnik" in [finding.get("attribute") for finding in found["findings"]], found
+    assert site.admin.call("POST", "/api/config/apply", draft)[0] == 400
 
 
 def test_a_failed_start_is_listed_with_its_own_reason(page):
@@ -98,6 +107,25 @@ def test_a_failed_start_is_listed_with_its_own_reason(page):
     entry, = page.driver.execute_async_script("""import('/timeline.js').then((m) =>
         arguments[1](m.entriesOf([{ node: 'n1', data: { fencing: [], moves: [arguments[0]] } }], [], [])))""", move)
     assert (entry["title"], entry["cause"]) == ("app failed to start on n1", "no image")
+
+
+def test_the_timeline_has_a_return_and_nothing_that_did_not_happen(page):
+    def row(t, node, event, reason="node"):
+        return {"t": t, "node": node, "event": event, "why": "", "details": "reason=" + reason}
+
+    def move(service, to, *stages):
+        return {"service": service, "from": "n2", "to": to, "state": "started" if to else "recovering", "time": 10,
+                "silent_ms": 6000,
+                "stages": [{"stage": name, "node": "n2", "why": "", "after_ms": ms} for name, ms in stages]}
+    answers = [{"node": "n1", "data": {"fencing": [row(10, "n2", "fenced"), row(40, "n2", "joined")], "moves": [
+                   move("service:db", "n1", ("lost", 0), ("started", 1300)),
+                   move("replica:db@2", "n2", ("lost", 0), ("started", 34000))]}},
+               {"node": "n2", "data": {"fencing": [row(38, "n1", "victim", "startup"), row(39, "n1", "returned")],
+                                       "moves": [move("service:web", "", ("lost", 0))]}}]
+    entries = page.driver.execute_async_script(
+        "import('/timeline.js').then((m) => arguments[1](m.entriesOf(arguments[0], [], [])))", answers)
+    assert [entry["title"] for entry in entries] == [
+        "The copy of db came back with n2 in 40 s", "n2 is back", "db moved from n2 to n1 in 7.30 s", "n2 was fenced"]
 
 
 def test_the_logs_of_all_nodes_are_masked_and_bounded(site, page):

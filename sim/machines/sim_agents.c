@@ -267,6 +267,9 @@ static void has_failed(struct sim_world *w, unsigned node, const struct clu_run 
 	char root[SIM_RESOURCE_NAME_MAX];
 
 	w->observer->agent_failed(w, node, name, op);
+	/* An <ocf> inherits no parameter. */
+	if (w->identities && !strncmp(run->name, "ocf:", strlen("ocf:")))
+		service = strchr(rg_run_service(w->node[node].d[SIM_RGM].core, run->id), ':') + 1;
 	if (!w->identities || !service)
 		return;
 	snprintf(root, sizeof(root), "service:%s", service);

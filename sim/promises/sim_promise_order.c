@@ -19,6 +19,24 @@ static bool is_within(const struct rg_inst *i, const struct rg_inst *top)
 	return i && (i == top || is_within(i->parent, top));
 }
 
+/* An address of two services stops with the last. */
+static bool serves_another(const struct sim_world *w, unsigned node, const struct rg_inst *own_tree, const char *address)
+{
+	const struct rg *rg = w->node[node].d[SIM_RGM].core;
+	char name[SIM_RESOURCE_NAME_MAX];
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		struct rg_inst *tree = rg->cluster.svcs[k]->local->tree;
+
+		for (struct rg_inst *i = tree; i && tree != own_tree; i = rg_inst_walk(tree, i)) {
+			sim_inst_name(w, i, name);
+			if (i->address && i->state == RG_I_STARTED && !strcmp(name, address))
+				return true;
+		}
+	}
+	return false;
+}
+
 /* On top of a resource is what was started after it, unless the service's order of stops or an independent subtree says no. */
 static void later_ones_are_down(struct sim_world *w, const struct resource *s, unsigned node, struct rg_inst *stopped)
 {
@@ -34,8 +52,9 @@ static void later_ones_are_down(struct sim_world *w, const struct resource *s, u
 
 		sim_inst_name(w, order.steps[k].inst, name);
 		r = sim_resource(w, name);
-		if (runs_untouched(r, node) && r->start_no[node] > s->start_no[node] && !strstr(name, "clusterfs:") &&
-			is_within(order.steps[k].inst, part ? part : root))
+		if (runs_untouched(r, node) && r->start_no[node] > s->start_no[node] &&
+			strcmp(order.steps[k].inst->meta->type, "clusterfs") != 0 &&
+			is_within(order.steps[k].inst, part ? part : root) && !serves_another(w, node, root, name))
 			sim_fail(w, "order: %s stops on node %u before %s, which was started after it", s->name, node, name);
 	}
 	rg_plan_free(&order);

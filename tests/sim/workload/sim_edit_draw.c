@@ -33,6 +33,8 @@ static const struct kind {
 	{ "fs", 22, "service service service fs resources", "f? f??", "device", NULL },
 	{ "ip", 12, "service service fs resources", "10.0.2.? 10.0.2.?/24", "", NULL },
 	{ "script", 20, "service service service fs ip script resources", "p? p??", "file", NULL },
+	{ "ocf", 12, "service", "o???", "type ip", NULL },
+	{ "clusterfs", 6, "service", "o???", "id fstype device", NULL },
 	{ "database", 3, "service fs", "db?", "", NULL },
 	{ "mystery", 1, "service", "m?", "", NULL },
 	{ "failoverdomain", 5, "failoverdomains", "d?", "", "failoverdomainnode name=n1" },
@@ -59,9 +61,14 @@ static const struct attr {
 	{ "service", "with", "s?", false },
 	{ "service", "with_mode", "hard soft", false },
 	{ "service", "apart", "s?", false },
-	{ "fs", "device", "/dev/d? /dev/d? UUID=d? /dev/d?? /dev/d?? /dev/typo?", false },
+	{ "fs", "device", "/dev/d? /dev/disk/by-uuid/d? UUID=d? /dev/d?? /dev/d?? /dev/typo?", false },
 	{ "fs", "options", "ro rw noatime typo", false },
 	{ "fs", "mountpoint", "/m?", false },
+	{ "ocf", "type", "IPaddr IPaddr2", true },
+	{ "ocf", "ip", "10.0.2.?", true },
+	{ "clusterfs", "id", "1", true },
+	{ "clusterfs", "fstype", "xfs", true },
+	{ "clusterfs", "device", "/dev/d? UUID=d?", true },
 	{ "ip", "monitor_link", "0 1 1 typo", false },
 	{ "script", "file", "/app? /app? /app?? /app?? /app?-not-on-n% /typo?", false },
 	{ "fs ip script database", "__independent_subtree", "0 1 2", false },
@@ -222,6 +229,29 @@ static bool draw_set(struct draw *d, const struct kind *k)
 	return true;
 }
 
+/* A disk or an address is written in another way, in any service. */
+static bool draw_respell(struct draw *d, const struct kind *k)
+{
+	static const char *const disks[] = { "fs device", "ocf type=Filesystem device", "clusterfs id=1 fstype=xfs device" };
+	static const char *const addresses[] = { "ocf type=IPaddr ip", "ocf type=IPaddr2 ip" };
+	const xmlNode *x = some_element(d, k->type);
+	const char *device = x ? sim_edit_attr(x, "device") : NULL;
+	const char *address = x ? sim_edit_attr(x, strcmp(k->type, "ip") ? "ip" : "address") : NULL;
+
+	clu_buf_str(&d->edit, "remove");
+	if ((!device && !address) || !write_element(d, x))
+		return false;
+	clu_buf_str(&d->edit, " and add");
+	if (!write_element(d, some_element(d, "service")))
+		return false;
+	if (device)
+		clu_buf_printf(&d->edit, " %s=%s", disks[sim_dice_below(&d->dice, COUNT(disks))], device);
+	else
+		clu_buf_printf(&d->edit, " %s=%s", addresses[sim_dice_below(&d->dice, COUNT(addresses))], address);
+	write_attr(d, "name", "o???");
+	return true;
+}
+
 static const struct kind *some_kind(struct draw *d)
 {
 	const struct kind *k;
@@ -244,7 +274,7 @@ static bool is_mistake(const char *edit)
 static void draw_edit(struct draw *d, bool only_add, struct clu_buf *conf, char line[SIM_MAX_LINE])
 {
 	static bool (*const verbs[])(struct draw *, const struct kind *) = { draw_add, draw_remove, draw_move, draw_move,
-		draw_rename, draw_set, draw_set };
+		draw_rename, draw_set, draw_set, draw_respell, draw_respell };
 	bool found = false;
 
 	d->doc = sim_edit_open(conf->data, conf->len);

@@ -72,7 +72,7 @@ def test_without_a_note_fenced_knows(cluster, new_domain):
     n1.run("clusvcadm", "-Z", "w", timeout=30, check=True)
     end_rgmanager(n1)
     end_rgmanager(n2)
-    n2.run("rm", NOTE, check=True)
+    n2.run("rm", NOTE, "/var/lib/hawser/rgmanager.ledger", check=True)
     if new_domain:
         restart_fenced((n1, n2))
     n2.run("rgmanager", check=True)

@@ -304,6 +304,5 @@ def test_a_known_fault_needs_its_finding_and_its_story():
 
 def test_no_known_fault_hides_a_whole_rule():
     for fault in life_known.load(life_known.DEFAULT):
-        is_of_another_judge = fault.finding.startswith(("peers: ", "simulator: "))
-        is_narrow = is_of_another_judge or fault.finding.startswith("rule ") and fault.after
+        is_narrow = fault.finding.startswith("peers: ") or fault.finding.startswith("rule ") and fault.after
         assert fault.what and is_narrow, fault.name

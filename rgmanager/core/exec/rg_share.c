@@ -216,13 +216,14 @@ static bool is_one_thing(const struct rg_inst *a, const struct rg_inst *b)
 	return (a->type->kind == CLU_RES_VOLUME || a->type->kind == CLU_RES_SERVER) && same_resource(a, b);
 }
 
-/* A volume stays as long as anything may be on top. A program must end before the storage of either service. */
+/* A volume or an address stays as long as anything may be on top. A program must end before the storage of either service. */
 static bool still_needs(const struct rg_svc *s, const struct rg_inst *i)
 {
 	const struct rg_local *l = s->local;
 
-	return holds(s, i) &&
-	       (i->type->kind == CLU_RES_VOLUME || (i->state != RG_I_FAILED && !l->stop_failed && l->op.kind != RG_OP_STOP));
+	if (i->type->kind == CLU_RES_VOLUME || i->type->kind == CLU_RES_ADDRESS)
+		return holds(s, i);
+	return holds(s, i) && i->state != RG_I_FAILED && !l->stop_failed && l->op.kind != RG_OP_STOP;
 }
 
 bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)

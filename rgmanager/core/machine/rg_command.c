@@ -99,7 +99,8 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 			node_fault(rg, s, target, fit, text));
 		return;
 	}
-	if ((!target || fit != RG_FITS) && !rg_choose(&rg->cluster, s, NULL, &why_not) && !rg_outranked(&rg->cluster, s)) {
+	if ((!target || fit != RG_FITS) && !rg_choose(&rg->cluster, s, NULL, &why_not) && !rg_outranked(&rg->cluster, s) &&
+		!rg_waits_for_holder(&rg->cluster, s)) {
 		done(rg, from, m, fit == RG_NOT_EMPTY || fit == RG_TAKEN ? RG_EEXCL : RG_EDOMAIN, 0, clu_buf_text(&why_not));
 		clu_buf_free(&why_not);
 		return;

@@ -100,6 +100,14 @@ bool rg_moves_alone_in_vain(const struct rg_cluster *c, const struct rg_svc *s, 
 	return holder_against(c, s, nodeid, false);
 }
 
+bool rg_waits_for_holder(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (holder_against(c, s, c->nodes[i].nodeid, false) && rg_could_run(c, s, c->nodes[i].nodeid))
+			return true;
+	return false;
+}
+
 /* With s on that node, a service that shares a resource with it could run nowhere. */
 static bool strands_sharer(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {

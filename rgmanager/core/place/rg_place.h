@@ -130,6 +130,7 @@ void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct 
 /* A service that shares a resource with it speaks against the node: for a move by a rule, and for one by a command. */
 bool rg_is_held_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 bool rg_moves_alone_in_vain(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+bool rg_waits_for_holder(const struct rg_cluster *c, const struct rg_svc *s); /* it gets a node when such a service stops */
 
 /* Claims (rg_claimed.c) */
 /* A service that is not started, and without which s cannot start; NULL: none. */

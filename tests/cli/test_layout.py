@@ -67,8 +67,11 @@ def test_a_header_has_one_name():
 
 
 def test_a_core_knows_only_cores():
+    def home(room):
+        return room.replace("rgmanager/compat", "rgmanager/core").split("/")[:2]
+
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
-             if "/core" in own and room not in ("lib/core", "proto") and room.split("/")[:2] != own.split("/")[:2]]
+             if ("/core" in own or "core" in home(own)) and room not in ("lib/core", "proto") and home(room) != home(own)]
     assert not wrong, "a core may use lib/core, proto and its own folder:\n" + "\n".join(wrong)
 
 
@@ -190,7 +193,7 @@ def test_each_resource_type_has_a_row_in_the_table():
 
 def test_only_the_table_names_resource_types():
     """Exempt: files that serve one type, the rules of protocol 7, and the simulator's judges."""
-    exempt = re.compile(r"^(tests|agents|sim/machines|sim/promises)/|/compat/|lvs|drbd|/rg_(identity|disk)\.c")
+    exempt = re.compile(r"^(tests|agents|sim/machines|sim/promises)/|/compat/|lvs|drbd")
     named = re.compile(r'(?:strcmp\((?:clu_node_name\([^()]*\)|[\w>.-]*(?:type|tag|element))'
                        r'|clu_node_(?:child|next)\([^,]*), "(%s)"' % "|".join(resource_types()))
     wrong = ["%s names %s" % (path, name) for path in files(".c", ".h") if not exempt.search(path)
@@ -326,7 +329,7 @@ def test_the_route_of_a_service_has_one_writer():
                         r"|>flags [|&]?= .*RG_FLAG_FROZEN")
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/") and writes.search(text(path))}
-    assert writers == {"rg_route.c", "rg_msg.c", "rg_wire.c"}, "use rg_route.h; only a snapshot is loaded directly"
+    assert writers == {"rg_route.c", "rg_msg.c", "rg_v7_wire.c"}, "use rg_route.h; only a snapshot is loaded directly"
 
 
 def test_the_state_of_a_service_has_one_writer():

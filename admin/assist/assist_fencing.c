@@ -120,7 +120,7 @@ static const char *build(struct assist *c)
 	assist_save(c);
 	assist_next(c,
 		task_format("The test has switched nothing. To prove that the device belongs to %s, run on another node:", node),
-		task_format("fence_tool drill --method %d %s", number, node));
+		task_format("%s --method %d %s", task_fence_watchdog(method) ? "fence_node" : "fence_tool drill", number, node));
 	return why;
 }
 

@@ -30,12 +30,22 @@ struct subject {
 	const char *option; /* of clusvcadm */
 };
 
-static volatile sig_atomic_t interrupted;
-
-static void on_interrupt(int number)
+/* A move runs to its end: clusvcadm inherits that the signal is ignored. Linux keeps it pending here, since it is blocked. */
+static void defer_interrupts(void)
 {
-	interrupted = 1;
-	signal(number, SIG_DFL);
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGINT);
+	signal(SIGINT, SIG_IGN);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+}
+
+static bool is_interrupted(void)
+{
+	sigset_t pending;
+
+	return !sigpending(&pending) && sigismember(&pending, SIGINT);
 }
 
 static json_t *record(struct drill *d, const char *service, const char *from, const char *to, const char *result, const char *why)
@@ -175,7 +185,8 @@ static bool drill_service(struct drill *d, const xmlNode *element)
 		record(d, s.name, s.home, "", "untested", *s.home ? "it has no standby" : "it does not run");
 	else
 		FOR_EACH(node, standbys)
-			if (interrupted || !visit(d, &s, json_string_value(node), node_i && task_with(d->moves, "result", "ok")))
+			if (is_interrupted() ||
+				!visit(d, &s, json_string_value(node), node_i && task_with(d->moves, "result", "ok")))
 				return false;
 	return true;
 }
@@ -215,7 +226,7 @@ static enum hawser_exit drill(const struct hawser_args *a)
 	if (moves && !hawser_confirm(a,
 			     task_format("This interrupts %s twice for each standby. Go on?", task_join(chosen, ", "))))
 		return HAWSER_FAILED;
-	signal(SIGINT, on_interrupt);
+	defer_interrupts();
 	while (*service && (!task_has(chosen, name_of(*service)) || drill_service(&d, *service)))
 		service++;
 	if (task_flag(a->options, "json"))

@@ -193,6 +193,8 @@ static void print_next(const struct setup *s)
 {
 	if (task_flag(s->args->options, "no-fencing"))
 		puts("  hawser add fencing       until then, each failover waits for fence_ack_manual");
+	else if (task_fence_watchdog(task_first(s->root, TASK_NODES "[last()]/fence/method")))
+		puts("  fence_node NODE          really resets a node, and so proves its watchdog");
 	else
 		puts("  fence_tool drill NODE    really switches a node off, and so proves that its device is the right one");
 }

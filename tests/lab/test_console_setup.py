@@ -101,6 +101,16 @@ def test_no_node_takes_or_gets_a_key_without_its_own_code(site):
     n1.run("rm", CLUSTER_CONF, KEY, check=True)
 
 
+def test_the_console_and_the_command_take_each_others_codes(site):
+    n1, n2, _ = site.lab.nodes
+    code = n2.run("hawser", "join", "--background", check=True).out.strip()
+    admin = Client(site.consoles[0].port, "admin")
+    assert admin.ok("/api/setup/step", step="probe", node="n2", code=code)["node"] == "n2"
+    n2.kill("hawser")
+    # It asks for fence devices once n2 has answered.
+    assert "give --fence" in n1.run("hawser", "init", "shop", text=consent(site, 2), timeout=60).err
+
+
 def test_a_pulse_pair_is_written_in_the_panels_and_copied_to_the_backup(site):
     n1, n2, _ = site.lab.nodes
     page = visit(site, 1)

@@ -3,6 +3,8 @@
 import json
 import os
 import re
+import signal
+import subprocess
 
 import pytest
 
@@ -156,6 +158,18 @@ def test_one_command_on_each_side_adds_a_third_node(lab):
     assert n3.read(CLUSTER_CONF) == n1.read(CLUSTER_CONF) and "two_node=" not in n3.read(CLUSTER_CONF)
     assert hawser(n3, "drill web --yes").count("outage") == 4
     assert not n3.bmc.offs()
+
+
+@RELEASE
+def test_an_interrupted_drill_takes_the_service_back(lab):
+    home = server(lab)
+    command = lab.nodes[0].command(["hawser", "drill", "--yes"])
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as drill:
+        drill.stdout.readline()
+        for program in ("hawser", "clusvcadm", "clustat"):
+            lab.nodes[0].kill(program, signal.SIGINT)
+        assert drill.stdout.read().count("outage") == 2
+    assert drill.returncode == 1 and server(lab) == home
 
 
 @RELEASE

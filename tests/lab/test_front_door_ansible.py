@@ -42,7 +42,7 @@ def play(folder, nodes, *options, **variables):
                           timeout=600, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     logs = done.stdout + nodes[0].run("journalctl").out
-    assert not re.search(r"\b%s(?![\w@])|:3637:" % PASSWORD, logs)
+    assert not re.search(r"(?<!/)%s|:3637:" % PASSWORD, logs)
     return sum(map(int, re.findall(r"changed=(\d+)", done.stdout)))
 
 

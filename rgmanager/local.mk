@@ -65,7 +65,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \
 	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
 	rgmanager/core/request/rg_request.c rgmanager/core/request/rg_request.h rgmanager/core/request/rg_request_priv.h \
-	rgmanager/core/request/rg_applied.h rgmanager/core/request/rg_applied.c rgmanager/core/rg_replica.c rgmanager/core/rg_replica.h \
+	rgmanager/core/request/rg_applied.c rgmanager/core/rg_replica.c rgmanager/core/rg_replica.h \
 	rgmanager/core/rg_rehearsal.c rgmanager/core/rg_rehearsal.h \
 	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
 	rgmanager/core/defs/rg_identity.c rgmanager/core/defs/rg_identity.h rgmanager/core/place/rg_claimed.c \

@@ -160,8 +160,7 @@ static bool write_part(const char *folder, const char *node, json_t *part)
 	json_t *text;
 	int r = 0;
 
-	json_object_foreach(part, name, text)
-	{
+	json_object_foreach(part, name, text) {
 		if (!r)
 			r = json_is_string(text) ? write_text(folder, node, name, json_string_value(text)) : -EINVAL;
 	}

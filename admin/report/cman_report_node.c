@@ -129,8 +129,7 @@ static void add_configuration(struct part *p)
 	clu_buf_free(&text);
 	clu_buf_free(&why);
 	add_history(p);
-	json_object_foreach(p->documents, name, document)
-	{
+	json_object_foreach(p->documents, name, document) {
 		clu_buf_str(&text, json_string_value(document));
 		add_file(p, name, &text);
 	}

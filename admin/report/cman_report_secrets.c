@@ -61,8 +61,7 @@ static void find_secrets(const json_t *secrets, const char *line, size_t len, ch
 	const char *secret;
 	json_t *unused;
 
-	json_object_foreach((json_t *)secrets, secret, unused)
-	{
+	json_object_foreach((json_t *)secrets, secret, unused) {
 		for (const char *at = line; (at = strstr(at, secret)); at++)
 			memset(hidden + (at - line), 1, clu_secret_value_at(secret, line, len, (size_t)(at - line)));
 	}

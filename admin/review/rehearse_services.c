@@ -13,7 +13,6 @@
 #include "clu_table.h"
 #include "rehearse.h"
 #include "rg_agents.h"
-#include "rg_applied.h"
 #include "rg_assumed.h"
 #include "rg_rehearsal.h"
 #include "status_parts.h"
@@ -282,24 +281,20 @@ static bool ends_maintenance_of_running(const struct rehearse *x, const struct r
  */
 static bool add_postponed(const struct rehearse *x, struct rg_rehearsal *r)
 {
-	struct clu_buf said = CLU_BUF_INIT;
-	bool complete;
+	json_t *outdated = json_object();
+	bool complete = rehearse_ask_owners(x, outdated);
 
-	clu_buf_str(&said, "\n");
-	complete = rehearse_ask_owners(x, &said) && !strstr(clu_buf_text(&said), RG_APPLIED_MORE);
 	for (unsigned i = 0; i < r->n; i++) {
 		struct rg_effect *e = r->list[i];
-		struct clu_buf line = CLU_BUF_INIT;
+		const char *name = *e->former ? e->former : e->name;
 
-		clu_buf_printf(&line, "\n" RG_APPLIED_FORMER, *e->former ? e->former : e->name, node_name(x, e->from));
-		if (e->to && !rg_effect_touches(e) && !e->stays_frozen && strstr(clu_buf_text(&said), clu_buf_text(&line))) {
+		if (e->to && !rg_effect_touches(e) && !e->stays_frozen && json_object_get(outdated, name)) {
 			e->kind = RG_EFFECT_CHANGES;
 			clu_buf_str(&e->stops, "the resources that were changed in maintenance mode");
 			clu_buf_str(&e->starts, "their new definitions");
 		}
-		clu_buf_free(&line);
 	}
-	clu_buf_free(&said);
+	json_decref(outdated);
 	return complete;
 }
 

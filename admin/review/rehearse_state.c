@@ -157,7 +157,7 @@ int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 	return r;
 }
 
-bool rehearse_ask_owners(const struct rehearse *x, struct clu_buf *ret)
+bool rehearse_ask_owners(const struct rehearse *x, json_t *names)
 {
 	Hawser__RgAnswer *a = NULL;
 	bool done = false;
@@ -168,7 +168,9 @@ bool rehearse_ask_owners(const struct rehearse *x, struct clu_buf *ret)
 			(void)poll(NULL, 0, OWNERS_PAUSE_MS);
 	}
 	if (a) {
-		clu_buf_str(ret, a->why ? a->why : "");
+		for (size_t i = 0; i < a->n_outdated; i++)
+			json_object_set(names, a->outdated[i], json_true());
+		done = done && (a->all_outdated || !*a->why);
 		hawser__rg_answer__free_unpacked(a, NULL);
 	}
 	return done;

@@ -46,6 +46,9 @@ static void print_survival(const json_t *nodes, struct clu_buf *ret)
 
 			clu_buf_printf(ret, "   %s %s%s%s%s\n", problems_short_name(text_of(fate, "service")),
 				*to ? "moves to " : "stays down", to, *why ? ": " : "", why);
+			if (*to)
+				clu_buf_printf(ret, "      %s %s\n", to,
+					is_set(fate, "proven") ? "has run it" : "is only checked; hawser drill tries it");
 		}
 	}
 	clu_buf_str(ret, "\n");

@@ -51,6 +51,11 @@ void trip_text(const Hawser__RgTrip *t, bool happened, struct clu_buf *ret)
 		}
 		clu_buf_printf(ret, "%-12s  %s%s%s\n", g->stage, g->node, *g->node && *g->why ? ": " : "", g->why);
 	}
+	if (happened && t->silent_ms) {
+		clu_buf_str(ret, "  outage: ");
+		seconds(t->silent_ms + last_stage(t)->after_ms, 0, ret);
+		clu_buf_printf(ret, " from the last sign of life of %s\n", t->from);
+	}
 }
 
 static json_t *stage_json(const Hawser__RgStage *g, bool happened)
@@ -77,6 +82,8 @@ json_t *trip_json(const Hawser__RgAnswer *a, bool happened)
 			json_array_append_new(stages, stage_json(t->stages[k], happened));
 		if (happened)
 			json_object_set_new(j, "time", json_real((double)t->when_us / 1e6));
+		if (happened && t->silent_ms)
+			json_object_set_new(j, "silent_ms", json_integer(t->silent_ms));
 		json_array_append_new(list, j);
 	}
 	return list;

@@ -103,8 +103,7 @@ struct console_answer console_logs(const struct console_call *c)
 	part = console_run_json((const char *[]){ "cman_tool", "report", "--part", "--logs", since, until, NULL });
 	if (part.status != 200)
 		return part;
-	json_object_foreach(part.body, file, log)
-	{
+	json_object_foreach(part.body, file, log) {
 		if (!strncmp(file, FOLDER, strlen(FOLDER)) && !strstr(file, "console-audit") && json_is_string(log))
 			split_log(file + strlen(FOLDER), strdup(json_string_value(log)), (time_t)moment, &lines);
 	}

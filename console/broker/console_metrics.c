@@ -316,8 +316,7 @@ static void problem(struct out *o, const json_t *item)
 	json_t *value;
 	size_t n = 4;
 
-	json_object_foreach(GET(item, "about"), name, value)
-	{
+	json_object_foreach(GET(item, "about"), name, value) {
 		if (n == 2 * MAX_PROBLEM_LABELS)
 			break;
 		labels[n++] = name;

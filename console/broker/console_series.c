@@ -84,8 +84,7 @@ static void keep_extremes(json_t *kept, json_t *series, const char *rule, int si
 	const char *field;
 	json_t *value;
 
-	json_object_foreach(GET(series, rule), field, value)
-	{
+	json_object_foreach(GET(series, rule), field, value) {
 		json_t *fields = child(kept, rule);
 
 		if (!GET(fields, field) || sign * json_integer_value(value) > sign * number(fields, field))
@@ -98,12 +97,10 @@ void console_series_add(json_t *slot, const json_t *previous, json_t *sample)
 	const char *name, *field;
 	json_t *series, *value;
 
-	json_object_foreach(sample, name, series)
-	{
+	json_object_foreach(sample, name, series) {
 		const json_t *before = GET(GET(previous, name), "sum");
 
-		json_object_foreach(GET(series, "sum"), field, value)
-		{
+		json_object_foreach(GET(series, "sum"), field, value) {
 			if (GET(before, field) && json_integer_value(value) > number(before, field))
 				add(child(slot, name), "sum", field, json_integer_value(value) - number(before, field));
 		}

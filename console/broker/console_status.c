@@ -54,8 +54,7 @@ static void errors(const json_t *state, struct clu_buf *ret)
 	const char *part;
 	json_t *value;
 
-	json_object_foreach(GET(state, "errors"), part, value)
-	{
+	json_object_foreach(GET(state, "errors"), part, value) {
 		clu_buf_str(ret, "<p><strong>Unknown (");
 		text(part, ret);
 		clu_buf_str(ret, "):</strong> ");

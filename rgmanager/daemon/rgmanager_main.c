@@ -360,7 +360,7 @@ int main(int argc, char **argv)
 			CLU_WANT_OUTPUT | CLU_WANT_PRIVATE_DUMP,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
-		.max_request = 1024 * 1024,
+		.max_request = 4 * 1024 * 1024,
 		.core_new = core_new,
 		.core_free = core_free,
 		.device = &device_ops,

@@ -76,6 +76,8 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.why = s->why,
 			.wait = s->spare ? "" : s->wait,
 			.remedy = s->remedy,
+			.verb = clu_verb_by_name(s->remedy_verb),
+			.arguments = { s->remedy_first, s->remedy_second },
 			.removed = s->removed,
 			.failures_in_a_row = s->failures_in_a_row,
 			.decision = s->has_reason ? s->decision : NULL,

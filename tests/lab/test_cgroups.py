@@ -121,3 +121,10 @@ def test_a_failed_start_quotes_the_script(cluster):
     assert '"no licence"' in node.run("clusvcadm", "-e", "broken", timeout=30).err
     why = admin(cluster, "--why", "broken").out
     assert 'n1  its last start there failed: start of script:broken returned 1: "no licence"' in why
+
+
+def test_the_problem_has_the_whole_error(cluster):
+    node, lines = cluster.lab.nodes[0], ["bad word in " + "/folder" * 30, "the test has failed"]
+    node.write("/etc/broken", '#!/bin/sh\n[ "$1" = stop ] || { echo %s; echo %s; exit 3; }\n' % tuple(lines), 0o755)
+    assert node.run("clusvcadm", "-e", "broken", timeout=30).code
+    assert " / ".join(lines) in node.run("clustat", "--problems", timeout=30).out

@@ -7,6 +7,8 @@
 #include "rg_exec_priv.h"
 
 #define OCF_REASON "ocf-exit-reason:"
+#define MAX_EARLIER_LINES 3
+#define MAX_ERROR (RG_WHY_MAX - 120) /* the rest names action and resource */
 
 /* What an agent said last; of a plain OCF agent the reason that it has marked as such, whatever follows. */
 const char *rg_agent_reason(const char *tail)
@@ -20,16 +22,24 @@ const char *rg_agent_reason(const char *tail)
 	return reason ? reason : line;
 }
 
-/* The agent "script" ends with "FILE ACTION: returned N". The line before that is the script's own; NULL: there is none. */
-static const char *script_words(const struct rg_inst *i, const char *tail, const char *last)
+/*
+ * Where the error begins whose last line is `last`: a program's own message often takes several lines, and comes before the
+ * agent's summary. An empty line, or a level such as "<info>", ends the search.
+ */
+static const char *error_start(const char *tail, const char *last)
 {
-	const char *line = last;
+	const char *start = last;
 
-	if (i->type->kind != CLU_RES_SCRIPT || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
-		return NULL;
-	for (line--; line > tail && line[-1] != '\n';)
-		line--;
-	return *line == '\n' ? NULL : line;
+	for (unsigned n = 0; n < MAX_EARLIER_LINES && start > tail && start[-1] == '\n'; n++) {
+		const char *line = start - 1;
+
+		while (line > tail && line[-1] != '\n')
+			line--;
+		if (*line == '\n' || (*line == '<' && strncmp(line, "<err>", 5)) || strlen(line) > MAX_ERROR)
+			break;
+		start = line;
+	}
+	return start;
 }
 
 /* Appends one line of an agent's output, with the secrets of its resource masked: logs and readers get this text. */
@@ -63,11 +73,11 @@ void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MA
 	clu_buf_free(&b);
 }
 
-/* "stop of ip:10.0.0.1 returned 1: last line of its output" */
+/* "stop of ip:10.0.0.1 returned 1: last lines of its output" */
 void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX])
 {
 	const char *line = rg_agent_reason(e->tail ? e->tail : "");
-	const char *own = e->tail ? script_words(st->inst, e->tail, line) : NULL;
+	const char *start = e->tail ? error_start(e->tail, line) : line;
 	struct clu_buf b = CLU_BUF_INIT;
 
 	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
@@ -79,11 +89,11 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
 	else
 		clu_buf_printf(&b, "returned %d", e->exit_code);
-	if (own) {
-		clu_buf_str(&b, ": \"");
+	for (const char *own = start; own < line; own = strchr(own, '\n') + 1) {
+		clu_buf_str(&b, own == start ? ": \"" : " / ");
 		append_output(&b, st->inst, own);
-		clu_buf_str(&b, "\"");
 	}
+	clu_buf_str(&b, start < line ? "\"" : "");
 	if (*line) {
 		clu_buf_str(&b, ": ");
 		append_output(&b, st->inst, line);

@@ -104,7 +104,7 @@ void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 {
 	struct rg_obstacle o = { .nodeid = s->owner, .kind = RG_START_HAS_FAILED, .ability = RG_UNABLE };
 
-	snprintf(o.why, sizeof(o.why), "its last start there failed: %.170s", why);
+	snprintf(o.why, sizeof(o.why), "its last start there failed: %.570s", why);
 	if (rg_node_find(&rg->cluster, s->owner)->answers && rg_obstacle_set(s, &o) < 0)
 		rg->error = -ENOMEM;
 }

@@ -53,7 +53,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	rg_svc_unstopped(s, owner);
 	rg_stop_failure_begin(rg, s, owner, m->stuck);
 	if (s->fence_at)
-		snprintf(why, sizeof(why), "stop failed, so %.40s is fenced and the service is recovered: %.100s",
+		snprintf(why, sizeof(why), "stop failed, so %.40s is fenced and the service is recovered: %.490s",
 			rg_node_name(rg, owner), m->why);
 	rg_svc_answer(rg, s, RG_EABORT, why);
 }
@@ -109,7 +109,7 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 	rg_route_migrate(s, 0);
 	rg_route_set_home(s, 0);
 	if (*m->why)
-		snprintf(why, sizeof(why), "it has left its node, and may not have arrived: %.150s", m->why);
+		snprintf(why, sizeof(why), "it has left its node, and may not have arrived: %.540s", m->why);
 	else
 		snprintf(why, sizeof(why), "%s", n && n->present ? "" : "it has left its node, and its target is gone");
 	rg_svc_answer(rg, s, *why ? RG_EFAIL : RG_ESUCCESS, why);
@@ -254,6 +254,7 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		return false;
 	}
 	rg_peer(rg, n)->silent = 0;
+	rg_heard_from(rg, n);
 	switch ((enum rg_msg_kind)m->kind) {
 	case RG_M_CONF:
 		rg_apply_conf(rg, m->version, m->document.data, m->document.len);

@@ -21,6 +21,7 @@ static const struct {
 	{ 70, 70, 7 },
 	{ 80, 81, 7 },
 	{ 90, 91, 8 }, /* obstacles, same_resources */
+	{ 110, 111, 8 }, /* outdated, all_outdated */
 };
 
 static bool reached(uint32_t version, uint32_t since)

@@ -331,7 +331,7 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 		return RG_EWARNING;
 	}
 	if (!stops && s->state != RG_STARTED) {
-		snprintf(why, RG_WHY_MAX, "it is %s: %.170s", rg_state_name(s->state), s->why);
+		snprintf(why, RG_WHY_MAX, "it is %s: %.570s", rg_state_name(s->state), s->why);
 		return RG_EFAIL;
 	}
 	return RG_ESUCCESS;

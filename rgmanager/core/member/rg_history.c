@@ -31,6 +31,37 @@ static struct rg_move *append(struct rg_local *l)
 	return &l->moves[l->n_moves++];
 }
 
+/* corosync may deliver the last messages of a dead node with its loss. */
+void rg_heard_from(struct rg *rg, const struct rg_node *n)
+{
+	for (size_t i = 0; rg->fence && i < rg->fence->n_silent; i++)
+		if (rg->fence->silent[i] == n->nodeid)
+			return;
+	rg_peer(rg, n)->heard_ms = rg->now_ms;
+}
+
+void rg_note_silence(struct rg *rg)
+{
+	for (size_t i = 0; i < rg->fence->n_silent; i++) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, rg->fence->silent[i]);
+
+		if (n && n->present && rg->fence->token_ms > rg_peer(rg, n)->heard_ms)
+			rg_peer(rg, n)->heard_ms = rg->fence->token_ms;
+	}
+}
+
+/* The services of an rgmanager that dies run on. */
+static void count_silence(struct rg *rg, struct rg_svc *s, struct rg_move *m)
+{
+	const struct rg_node *n = rg_move_is_loss(m) && m->from == RG_STARTED ? rg_node_find(&rg->cluster, m->from_node) : NULL;
+	uint64_t heard_ms = n && n->lost_how == CLU_LEFT_NODE ? rg_peer(rg, n)->heard_ms : 0;
+
+	if (!heard_ms || heard_ms > rg->now_ms || rg->now_ms - heard_ms > UINT32_MAX || !s->local->uptime.failed)
+		return;
+	m->silent_ms = (uint32_t)(rg->now_ms - heard_ms);
+	rg_uptime_backdate(&s->local->uptime, m->silent_ms);
+}
+
 void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node)
 {
 	struct rg_local *l = s->local;
@@ -44,6 +75,7 @@ void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t 
 	m->node = s->owner;
 	m->goes_on = s->state == RG_STOPPED && s->want != RG_W_STOPPED && s->want != RG_W_DISABLED && s->want != RG_W_REMOVE;
 	memcpy(m->why, s->why, strnlen(s->why, sizeof(m->why) - 1));
+	count_silence(rg, s, m);
 	rg_tally_move(rg, s);
 }
 
@@ -189,6 +221,7 @@ void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_mo
 		p->when_us = m->when_us;
 		p->ago_ms = (int64_t)rg->now_ms - m->when_ms;
 		p->marked_ms = m->marked_ms;
+		p->silent_ms = m->silent_ms;
 		p->from = m->from;
 		p->to = m->to;
 		p->from_node = m->from_node;
@@ -216,6 +249,7 @@ void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState
 		m->when_ms = (int64_t)(rg->now_ms - (uint64_t)p->ago_ms);
 		m->from = (enum rg_state)p->from;
 		m->to = (enum rg_state)p->to;
+		m->silent_ms = p->silent_ms;
 		m->from_node = p->from_node;
 		m->node = p->node;
 		snprintf(m->why, sizeof(m->why), "%s", p->why);
@@ -266,4 +300,6 @@ void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUpt
 
 	rg_uptime_count(&u, &rg->cluster, s, &at);
 	rg_uptime_save(&u, ret);
+	ret->ran_on = s->local->uptime.ran_on.id;
+	ret->n_ran_on = s->local->uptime.ran_on.n;
 }

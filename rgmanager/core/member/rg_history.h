@@ -14,6 +14,7 @@ struct rg_move {
 	uint64_t when_us;
 	int64_t when_ms;
 	uint32_t marked_ms; /* so much later + 1 the lost node was known to be off, or the service answered; 0: not yet */
+	uint32_t silent_ms; /* of a loss: so long before it the node gave its last sign of life */
 	enum rg_state from, to;
 	uint32_t from_node, node; /* where it was and is active; 0 = nowhere */
 	bool goes_on; /* stopped in order to be started again */
@@ -29,6 +30,9 @@ bool rg_move_is_loss(const struct rg_move *m); /* its owner was lost, and nobody
 bool rg_move_is_wish(const struct rg_move *m); /* asked to migrate; the end of that is a move of its own */
 bool rg_move_is_rest(const struct rg_move *m); /* it ends a trip */
 void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node);
+/* Signs of life: a node's messages, and corosync's last token before fenced calls it silent. */
+void rg_heard_from(struct rg *rg, const struct rg_node *n);
+void rg_note_silence(struct rg *rg);
 void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret); /* of the start that has just ended, for the log */
 void rg_move_settled(struct rg *rg, uint32_t nodeid); /* nothing runs any more on that lost node */
 /* The first check of a service went well: the next word of this node (rg_alive.c) tells it. */

@@ -75,6 +75,7 @@ struct rg_peer {
 	uint64_t ask_ms; /* when to ask fenced about it */
 	bool kept_said, off_said; /* RG_M_KEPT for it; that it is off since before we came */
 	unsigned silent; /* so often has our own word come back since we heard of it */
+	uint64_t heard_ms; /* its last sign of life, for the history; 0: not known */
 };
 
 struct rg_probe_run {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_uptime.h"
 
+#include <sys/param.h>
+
 #include "rg_place.h"
 
 /* What a recovery policy has disabled is down until an operator disables it too. */
@@ -25,14 +27,18 @@ static enum rg_time kind_of(const struct rg_uptime *u, const struct rg_cluster *
 void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, const struct rg_moment *at)
 {
 	uint64_t ms = u->since_us ? at->now_ms - u->at_ms : 0;
+	uint64_t repaid = u->now == RG_T_UP && !u->failed ? MIN(ms, u->owed_ms) : 0;
 
 	if (!u->since_us)
 		u->since_us = at->wall_us;
 	u->at_ms = at->now_ms;
-	u->ms[u->now] += ms;
+	u->ms[u->now] += ms - repaid;
+	u->owed_ms -= repaid;
 	u->quorate_ms += at->quorate ? ms : 0;
 	u->outage_ms += u->failed && u->now == RG_T_DOWN ? ms : 0;
 	u->now = kind_of(u, c, s);
+	if (u->now == RG_T_UP && s->owner)
+		rg_ids_add(&u->ran_on, s->owner);
 	if (u->failed && (s->state == RG_STARTED || rg_is_spare(c, s))) {
 		u->repairs++;
 		u->repair_ms += u->outage_ms;
@@ -53,6 +59,13 @@ void rg_uptime_event(struct rg_uptime *u, const struct rg_cluster *c, const stru
 		u->failures++;
 		u->failed = true;
 	}
+}
+
+void rg_uptime_backdate(struct rg_uptime *u, uint32_t ms)
+{
+	u->ms[RG_T_DOWN] += ms;
+	u->outage_ms += ms;
+	u->owed_ms += ms;
 }
 
 void rg_uptime_save(const struct rg_uptime *u, Hawser__RgUptime *ret)
@@ -81,4 +94,6 @@ void rg_uptime_load(struct rg_uptime *u, const Hawser__RgUptime *o, uint64_t now
 	u->repair_ms = o->repair_ms;
 	u->failed = o->failed;
 	u->outage_ms = o->outage_ms;
+	for (size_t i = 0; i < o->n_ran_on; i++)
+		rg_ids_add(&u->ran_on, o->ran_on[i]);
 }

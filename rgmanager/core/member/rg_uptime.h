@@ -21,6 +21,8 @@ struct rg_uptime {
 	uint64_t repair_ms; /* of all repairs */
 	bool failed; /* it has not been started since its last failure, ... */
 	uint64_t outage_ms; /* ... and has been down so long */
+	uint64_t owed_ms; /* counted as up, and later as down; it comes off the next time up, since no counter may fall */
+	struct rg_ids ran_on; /* the nodes on which it has been started */
 	enum rg_time now; /* what the time since at_ms counts as */
 	uint64_t at_ms;
 };
@@ -34,6 +36,8 @@ struct rg_moment {
 void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, const struct rg_moment *at);
 /* Before a transition: counts a failure if the event is one. */
 void rg_uptime_event(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, enum rg_life_event event);
+/* The failure that was just counted happened so much earlier. */
+void rg_uptime_backdate(struct rg_uptime *u, uint32_t ms);
 
 void rg_uptime_save(const struct rg_uptime *u, Hawser__RgUptime *ret);
 void rg_uptime_load(struct rg_uptime *u, const Hawser__RgUptime *o, uint64_t now_ms);

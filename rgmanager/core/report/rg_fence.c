@@ -21,6 +21,7 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	rg->fence = news;
+	rg_note_silence(rg);
 }
 
 bool rg_fence_is_behind(const struct rg *rg)

@@ -10,11 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rg_applied.h"
 #include "rg_request_priv.h"
 
 #define MAX_LINES 10u /* of one member */
-#define MAX_TEXT 4096
+#define MAX_TEXT 8192
 
 /* The code of RG_M_APPLIED. A higher one is further from the end. */
 enum progress {
@@ -29,12 +28,17 @@ struct rg_applied {
 	uint64_t version;
 	enum progress progress;
 	char text[MAX_TEXT]; /* a line for each service that keeps a former definition */
+	char outdated[MAX_LINES][RG_NAME_MAX]; /* their names */
+	bool all_outdated;
 };
 
 struct report {
 	enum progress progress;
 	struct clu_buf text;
 	unsigned lines;
+	char *outdated[MAX_LINES * RG_MAX_NODES];
+	size_t n_outdated;
+	bool more_outdated;
 };
 
 static void raise_to(struct report *r, enum progress progress)
@@ -45,7 +49,7 @@ static void raise_to(struct report *r, enum progress progress)
 static bool has_room(struct report *r)
 {
 	if (r->lines == MAX_LINES)
-		clu_buf_str(&r->text, RG_APPLIED_MORE "\n");
+		clu_buf_str(&r->text, "more such services are not named here\n");
 	return r->lines++ < MAX_LINES;
 }
 
@@ -88,7 +92,8 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 	}
 	if (!has_room(r))
 		return;
-	clu_buf_printf(&r->text, RG_APPLIED_FORMER, s->name, rg_node_name(rg, rg->self));
+	r->outdated[r->n_outdated++] = (char *)s->name;
+	clu_buf_printf(&r->text, "%s runs on %s by its former definition: ", s->name, rg_node_name(rg, rg->self));
 	if (rg->cluster.maintenance) {
 		clu_buf_str(&r->text, "maintenance mode is on");
 	} else if (frozen) {
@@ -128,7 +133,7 @@ static bool maintenance_ends(const struct rg *rg)
 static void send_report(struct rg *rg, uint32_t asker)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct report r = { DONE, CLU_BUF_INIT, 0 };
+	struct report r = { .progress = DONE };
 
 	if (maintenance_ends(rg))
 		raise_to(&r, APPLYING);
@@ -137,6 +142,9 @@ static void send_report(struct rg *rg, uint32_t asker)
 	m.kind = RG_M_APPLIED;
 	m.code = r.progress;
 	m.nodeid = asker;
+	m.outdated = r.outdated;
+	m.n_outdated = r.n_outdated;
+	m.all_outdated = r.lines <= MAX_LINES;
 	m.version = rg->cluster.version;
 	m.why = (char *)clu_buf_text(&r.text);
 	rg_send(rg, &m);
@@ -155,6 +163,9 @@ void rg_on_applied(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	} else if (a && m->nodeid == rg->self && m->code < QUESTION) {
 		*a = (struct rg_applied){ .nodeid = from, .version = m->version, .progress = m->code };
 		snprintf(a->text, sizeof(a->text), "%s", m->why);
+		a->all_outdated = m->all_outdated || !*m->why;
+		for (size_t i = 0; i < m->n_outdated && i < MAX_LINES; i++)
+			snprintf(a->outdated[i], RG_NAME_MAX, "%s", m->outdated[i]);
 	}
 }
 
@@ -169,6 +180,9 @@ static void add_member(const struct rg *rg, const struct rg_node *n, uint64_t ve
 	}
 	raise_to(r, a->progress);
 	clu_buf_str(&r->text, a->text);
+	for (unsigned i = 0; i < MAX_LINES && *a->outdated[i]; i++)
+		r->outdated[r->n_outdated++] = (char *)a->outdated[i];
+	r->more_outdated |= !a->all_outdated;
 	if (under_way && a->progress != DONE && !maintenance_ends(rg))
 		clu_buf_printf(&r->text, "%s still changes resources of its services\n", rg_node_name(rg, n->nodeid));
 }
@@ -236,7 +250,7 @@ void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool u
 	static const char *const names[] = { [DONE] = "done", [APPLYING] = "applying", [CHECKING] = "checking" };
 	Hawser__RgMessage question = HAWSER__RG_MESSAGE__INIT;
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
-	struct report r = { DONE, CLU_BUF_INIT, 0 };
+	struct report r = { .progress = DONE };
 
 	question.kind = RG_M_APPLIED;
 	question.code = QUESTION;
@@ -259,6 +273,9 @@ void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool u
 		clu_buf_str(&r.text, "\n");
 	}
 	a.done = r.progress == DONE;
+	a.outdated = r.outdated;
+	a.n_outdated = r.n_outdated;
+	a.all_outdated = !r.more_outdated;
 	a.state = (char *)names[r.progress];
 	a.why = (char *)clu_buf_text(&r.text);
 	if (!a.done)

@@ -154,6 +154,14 @@ static void fill_left_at(struct rg *rg, struct rg_ids nodes, Hawser__RgServiceIn
 		rg->error = -ENOMEM;
 }
 
+static void take_remedy(const struct clu_remedy *r, Hawser__RgServiceInfo *o)
+{
+	o->remedy = r->text.data ? r->text.data : (char *)"";
+	o->remedy_verb = (char *)clu_verb_name(r->verb);
+	o->remedy_first = (char *)r->arguments[0];
+	o->remedy_second = (char *)r->arguments[1];
+}
+
 /*
  * Frozen, and its node is no member: it is shown as stopped, though the state that all share says "started" until it is
  * unfrozen. A node that has left in order may still run it. True: told so.
@@ -185,7 +193,7 @@ static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgService
 	o->owner = 0;
 	o->last_owner = s->owner;
 	o->wait = wait.data;
-	o->remedy = remedy.text.data;
+	take_remedy(&remedy, o);
 	return true;
 }
 
@@ -221,7 +229,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		return;
 	if (rg_svc_waits(rg, s, &wait, &remedy)) {
 		o->wait = wait.data ? wait.data : (char *)"";
-		o->remedy = remedy.text.data ? remedy.text.data : (char *)"";
+		take_remedy(&remedy, o);
 		return;
 	}
 	clu_buf_free(&wait);

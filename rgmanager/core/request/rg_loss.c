@@ -97,6 +97,7 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f->m.svc = (char *)was->name;
 	f->m.from = from;
 	f->m.to = to;
+	f->m.proven = rg_ids_has(&was->local->uptime.ran_on, to);
 	for (unsigned i = 0; to && i < s->n_obstacles && !f->why.len; i++)
 		if (s->obstacles[i].ability == RG_UNABLE && s->obstacles[i].nodeid != to)
 			clu_buf_printf(&f->why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),

@@ -65,6 +65,7 @@ static void fill_trip(const struct rg *rg, const struct trip *t, Hawser__RgTrip 
 
 	o->svc = (char *)t->s->name;
 	o->when_us = first->when_us;
+	o->silent_ms = first->silent_ms;
 	o->from = (char *)(first->from_node ? rg_node_name(rg, first->from_node) : "");
 	o->to = (char *)(last->node ? rg_node_name(rg, last->node) : "");
 	o->state = (char *)rg_state_name(last->to);

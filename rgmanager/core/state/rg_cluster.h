@@ -12,7 +12,7 @@
 #include "rg_rm.h"
 
 #define RG_MAX_NODES CLU_MAX_NODES
-#define RG_WHY_MAX 200
+#define RG_WHY_MAX 600
 #define RG_REASON_MAX 200 /* bytes of an operator's reason */
 
 enum rg_verb {
@@ -210,6 +210,7 @@ bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n);
 bool rg_survey_may_run(const struct rg_cluster *c); /* no node is missed, and no service is on its way */
 void rg_survey_invalidate(struct rg_cluster *c); /* the members must answer a survey that is under way again */
 const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c); /* a member that the phase waits for; NULL: none */
+bool rg_maintenance_is_steady(const struct rg_cluster *c); /* it is on, and no service is on its way */
 void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret); /* for clustat; nothing when it is off */
 
 struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);

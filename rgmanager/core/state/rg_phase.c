@@ -80,6 +80,11 @@ const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c)
 	return NULL;
 }
 
+bool rg_maintenance_is_steady(const struct rg_cluster *c)
+{
+	return c->maintenance == RG_MAINT_ON && !busy_service(c);
+}
+
 void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret)
 {
 	const struct rg_node *missing = missing_node(c), *n = missing ? missing : rg_maintenance_laggard(c);

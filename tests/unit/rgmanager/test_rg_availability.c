@@ -62,6 +62,53 @@ static void a_failover_is_a_failure_and_a_repair(void **state)
 	w_free(w);
 }
 
+static void an_outage_counts_from_the_last_token(void **state)
+{
+	struct world *w = running(ONE("domain='d'"));
+	Hawser__FencedNews news = *w->core[2]->fence;
+	uint8_t bytes[1024];
+	struct clu_event ev = { CLU_EV_PEER, .u.peer = { CLU_PEER_FENCED, true, bytes, 0 } };
+
+	news.silent = (uint32_t[]){ 1 };
+	news.n_silent = 1;
+	news.token_ms = w->core[2]->now_ms + 1000;
+	ev.u.peer.len = hawser__fenced_news__pack(&news, bytes);
+	w_time(w, 3000);
+	w_step(w, 2, &ev);
+	w_time(w, 4000);
+	w_crash(w, 1);
+	w_time(w, 1300);
+	w_fenced(w, 1, "agent");
+	assert_int_equal(w_ask(w, 2, "history", WEB)->history[1]->silent_ms, 6000);
+	assert_int_equal(uptime(w, 2)->down_ms, 7300);
+	assert_int_equal(uptime(w, 2)->up_ms, 7000);
+	w_time(w, 10000);
+	assert_int_equal(uptime(w, 2)->up_ms, 11000);
+	w_free(w);
+}
+
+static void a_node_that_joins_learns_where_a_service_has_run(void **state)
+{
+	struct world *w = running(ONE("domain='d'"));
+
+	assert_int_equal(uptime(w, 2)->n_ran_on, 1);
+	w_op(w, 1, "relocate", WEB, 2);
+	w_up(w, 3);
+	assert_int_equal(uptime(w, 3)->n_ran_on, 2);
+	w_free(w);
+}
+
+static void a_remedy_has_its_verb(void **state)
+{
+	struct world *w = running(ONE("domain='d'"));
+
+	w_fail(w, "1 stop ip:10.0.0.1");
+	w_op(w, 1, "stop", WEB, 0);
+	assert_string_equal(w_told(w, 2, WEB)->remedy_verb, "disable");
+	assert_string_equal(w_told(w, 2, WEB)->remedy_first, WEB);
+	w_free(w);
+}
+
 static void what_an_operator_does_is_no_failure(void **state)
 {
 	struct world *w = running(ONE("domain='d'"));
@@ -207,6 +254,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_failover_is_a_failure_and_a_repair),
+		cmocka_unit_test(an_outage_counts_from_the_last_token),
+		cmocka_unit_test(a_node_that_joins_learns_where_a_service_has_run),
+		cmocka_unit_test(a_remedy_has_its_verb),
 		cmocka_unit_test(what_an_operator_does_is_no_failure),
 		cmocka_unit_test(moves_are_counted_by_cause_and_failovers_by_stage),
 		cmocka_unit_test(what_a_policy_disables_is_down),

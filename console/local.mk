@@ -39,8 +39,8 @@ nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
 	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib -I$(srcdir)/cman/tools $(LVS_INCLUDES)
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libtasks.la libccstool.la libccsmodel.la libccstext.la \
-	libadmin.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
+hawser_console_LDADD = libconsolegate.la libtasks.la libccstool.la libadmin.la libccsmodel.la libccstext.la \
+	libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
 	libfencelocal.la liblvscore.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 

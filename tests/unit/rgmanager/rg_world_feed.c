@@ -444,6 +444,7 @@ static void shared_state(const struct rg *rg, struct clu_buf *ret)
 		for (size_t k = 0; k < s->services[i]->n_moves; k++)
 			hawser__rg_moved__free_unpacked(s->services[i]->moves[k], NULL);
 		s->services[i]->n_moves = 0;
+		free(s->services[i]->uptime->ran_on);
 		hawser__rg_uptime__init(s->services[i]->uptime);
 	}
 	room = clu_buf_grow(ret, hawser__rg_snapshot__get_packed_size(s));

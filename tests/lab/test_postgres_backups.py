@@ -1,31 +1,25 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A replicated PostgreSQL with a WAL archive, backups and a logical slot. The tests take rgmanager's part."""
 import os
-import shutil
-import tempfile
 
 import pytest
-from hawserlab import Lab, lab_postgres, wait_for
+from hawserlab import Lab, lab_backrest, lab_postgres, wait_for
 from hawserlab.lab_agents import sh
+from hawserlab.lab_backrest import BACKREST
 from hawserlab.lab_cluster import STAGE
-from hawserlab.lab_postgres import BIN, CONFIG, DATA, SLOW, VERSION
+from hawserlab.lab_postgres import BIN, CONFIG, DATA, NEXT, SLOW
 from test_postgres_replica import RELEASE, Copy
 
 pytestmark = RELEASE
-# The prefix of a later PostgreSQL for the major upgrade. Without it, pg_upgrade goes to the same version.
-NEXT = os.environ.get("HAWSER_NEXT_POSTGRES", os.path.dirname(BIN))
-BACKREST = "pgbackrest --stanza=main"
 
 
 def as_postgres(copy, script):
-    return copy.node.run("runuser", "-u", "postgres", "--", "sh", "-ec", "cd /tmp; " + script,
-                         timeout=2 * SLOW, check=True).out.strip()
+    return lab_backrest.as_postgres(copy.node, script)
 
 
 @pytest.fixture(name="repository", scope="module")
 def a_folder_for_both_nodes():
-    with tempfile.TemporaryDirectory() as folder:
-        shutil.chown(folder, "postgres")
+    with lab_backrest.repository() as folder:
         yield folder
 
 
@@ -38,15 +32,7 @@ def two_nodes_with_a_backup(repository):
         lab_postgres.install(lab.nodes)
         copies = [Copy(node) for node in lab.nodes]
         for copy in copies:
-            copy.node.run("sh", "-c", "cat >/etc/pgbackrest.conf; chmod 644 /etc/pgbackrest.conf", check=True,
-                          text=f"[global]\nrepo1-path={repository}\ncompress-type=lz4\nstart-fast=y\nrepo1-bundle=y\n"
-                               f"log-level-file=off\n[main]\npg1-path={DATA}\n")
-            copy.node.run("tee", "-a", CONFIG, check=True, text=f"""
-                wal_level = logical
-                archive_mode = on
-                archive_command = 'test ! -e /run/away && {BACKREST} archive-push %p'
-                restore_command = 'sleep 0.4; {BACKREST} archive-get %f "%p"'
-                hawser.clone_command = '{BACKREST} --pg1-path=%p --type=none restore'\n""")
+            lab_backrest.configure(copy.node, repository, "/run/away")
             copy.do("start")
         copies[0].do("promote")
         as_postgres(copies[0], f"{BACKREST} stanza-create; {BACKREST} backup")
@@ -67,8 +53,7 @@ def finish_segment(primary, row):
 
 
 def await_archived(repository, segment):
-    wait_for(lambda: any(name.startswith(segment + "-") for _, _, names in os.walk(repository) for name in names),
-             segment + " in the archive", SLOW, 0.5)
+    wait_for(lambda: lab_backrest.is_archived(repository, segment), segment + " in the archive", SLOW, 0.5)
 
 
 def test_the_first_copy_comes_from_the_backup(copies):
@@ -91,15 +76,60 @@ def test_a_recovery_crosses_a_switchover_and_a_lost_primary(repository, pair):
     first.do("promote")
     await_archived(repository, segment)
     await_archived(repository, finish_segment(first, 3))
-    as_postgres(first, f"""{BACKREST} --pg1-path=/tmp/test restore; cd test
-        echo port=5433 >postgresql.conf; echo local all all peer >pg_hba.conf; {BIN}/pg_ctl -t 200 -D . -l log start""")
-    restored = Copy(first.node, port=5433)
-    wait_for(lambda: restored.sql("SELECT pg_is_in_recovery()") == "f", "the recovery", SLOW, 1)
-    assert {"1", "2", "3"} <= set(restored.rows())
-    as_postgres(first, f"{BIN}/pg_ctl -D test -m immediate stop; rm -r test")
+    assert {"1", "2", "3"} <= lab_backrest.recovered_rows(first.node, repository)
     second.crash()
     second.follow(first)
-    wait_for(lambda: not any("archiv" in copy.do("position") for copy in pair), "empty spools", SLOW, 1)
+    await_empty_spools(pair)
+
+
+def await_empty_spools(pair):
+    wait_for(lambda: not any(os.path.exists(copy.node.path(DATA + ".unarchived")) or "archiv" in copy.do("position")
+                             for copy in pair), "empty spools", SLOW, 1)
+
+
+def history_file(primary, later=0):
+    return "%08X.history" % (int(primary.sql("SELECT pg_walfile_name(pg_current_wal_lsn())")[:8], 16) + later)
+
+
+def test_the_successor_archives_for_a_primary_that_hands_over_and_is_switched_off(repository, pair):
+    """That primary has archived nothing, not even its timeline's history. The standby has rebooted meanwhile."""
+    first, second = pair
+    sh(second.node, "touch /run/away")
+    first.hand_over(second)
+    files = history_file(second), finish_segment(second, 7)
+    second.do("demote")
+    second.do("stop")
+    first.crash()
+    first.do("promote", standbys=second.name)
+    try:
+        for file in files:
+            await_archived(repository, file)
+    finally:
+        second.crash()
+        second.follow(first)
+    await_empty_spools(pair)
+
+
+@pytest.mark.parametrize("event", ["switchover", "clone", "restore"])
+def test_the_timeline_of_a_restore_test_leads_no_copy_astray(repository, pair, event):
+    """The test server archives its timeline, as it does with pgBackRest's defaults."""
+    primary, standby = pair
+    await_archived(repository, finish_segment(primary, 8))
+    lab_backrest.recovered_rows(primary.node, repository)
+    taken = history_file(primary, 1)
+    as_postgres(primary, f"{BACKREST} archive-push {lab_backrest.RESTORED}/pg_wal/{taken}")
+    await_archived(repository, finish_segment(primary, 9))
+    if event != "switchover":
+        standby.do("stop")
+        lab_postgres.prepare(standby.node, "standby")
+        if event == "restore":
+            as_postgres(standby, f"{BACKREST} --type=none restore")
+        standby.do("start")
+        standby.follow(primary)
+    primary.hand_over(standby)
+    assert history_file(standby) > taken
+    await_archived(repository, finish_segment(standby, 10))
+    assert {"9", "10"} <= lab_backrest.recovered_rows(primary.node, repository)
 
 
 def test_a_standby_fetches_what_the_primary_has_removed(repository, pair):
@@ -121,16 +151,12 @@ def test_a_standby_fetches_what_the_primary_has_removed(repository, pair):
 
 def test_a_major_upgrade_and_then_a_switchover_with_a_logical_slot(pair):
     pair[0].write(6)
-    version = int(sh(pair[0].node, NEXT + "/bin/postgres -V").split()[2].split(".")[0])
+    version, = {int(lab_postgres.add_next_version(copy.node)) for copy in pair}
     data = "/var/lib/postgresql/next"
     for copy in pair:
         copy.do("demote")
         copy.do("start")
         copy.do("stop")
-        if str(version) != VERSION:
-            sh(copy.node, f"""mkdir /run/upper /run/work; d=/usr/lib/postgresql
-                mount -t overlay -o lowerdir=$d,upperdir=/run/upper,workdir=/run/work next $d
-                ln -sfn {NEXT} $d/{version}""")
         locale = sh(copy.node, f"pg_conftool -s {CONFIG} show lc_time")
         as_postgres(copy, f"{NEXT}/bin/initdb -N --locale={locale} -A peer --auth-host=reject {data}")
         copy.node.run("tee", "-a", data + "/postgresql.conf", check=True,

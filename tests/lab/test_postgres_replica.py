@@ -325,6 +325,23 @@ def test_a_diverged_primary_returns_when_the_wal_since_the_fork_is_gone(pair, ar
 
 
 @RELEASE
+def test_a_standby_is_rewound_when_the_same_primary_forks_behind_it(pair):
+    primary, standby = pair
+    primary.sql("CHECKPOINT")
+    sh(primary.node, f"cp -a {DATA} {DATA}.snapshot")
+    primary.write(1)
+    primary.node.kill("postgres")
+    primary.do("stop")
+    sh(primary.node, f"rm -r {DATA}; mv {DATA}.snapshot {DATA}")
+    primary.do("start")
+    primary.do("promote")
+    primary.write(2)
+    standby.follow(primary)
+    wait_for(lambda: standby.rows() == ["2"], "the primary's rows", every=0.2)
+    assert standby.kept()
+
+
+@RELEASE
 def test_two_timelines_with_one_number_are_told_apart(pair):
     first, second = pair
     first.do("demote")

@@ -74,9 +74,8 @@ def test_a_switchover_swaps_both_addresses(cluster, pair):
     old, new = pair
     cluster.wait_service("service:read", owner=new.name)
     sh(old, "clusvcadm -r db -m " + new.name)
+    assert lab_postgres.copies(cluster)[old.name]["in_sync"]
     cluster.wait_service("service:read", owner=old.name)
-    # The address may arrive while the former primary still restarts as a standby.
-    wait_for(lambda: new.run("pg_isready", "-h", IPS["a"]).code == 0, "the new standby", timeout=SLOW)
     assert sh(new, "psql -h %s -U app postgres -Atc 'SELECT pg_is_in_recovery()'" % IPS["a"]) == "t"
 
 
@@ -86,6 +85,18 @@ def test_a_crashed_primary_returns_and_does_not_disturb_the_new_one(cluster, wri
     writer.first_after(old.crash())
     cluster.wait_members(timeout=SLOW)
     assert lab_postgres.wait_redundant(cluster) is new and query(new, "SELECT pg_postmaster_start_time()") == started
+
+
+@RELEASE
+def test_a_switchover_first_names_all_that_needs_attention(cluster, pair):
+    old, new = pair
+    reload = "; pg_ctlcluster %s reload" % lab_postgres.CLUSTER.replace("/", " ")
+    sh(new, "printf '%s\\n' shared_buffers=20MB deadlock_timeout=2s >>" + lab_postgres.CONFIG + reload)
+    wait_for(lambda: "deadlock_timeout" in lab_postgres.copies(cluster)[new.name].get("warning", ""),
+             cluster.report, SLOW, 0.5)
+    said = old.run("clusvcadm", "-r", "db", timeout=SLOW, check=True).err
+    sh(new, "sed -i '/=20MB$/d; /=2s$/d' " + lab_postgres.CONFIG + reload)
+    assert "pending for shared_buffers" in said and "deadlock_timeout" in said
 
 
 @RELEASE

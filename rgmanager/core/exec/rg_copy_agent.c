@@ -128,6 +128,17 @@ static bool read_standby(const struct clu_conf *conf, char *value, struct rg_pos
 	return true;
 }
 
+/* A warning that lasts must not hide the next one. */
+static void add_warning(const struct rg_inst *i, const char *value, char all[RG_WHY_MAX])
+{
+	char line[RG_WHY_MAX];
+	size_t len = strlen(all);
+
+	rg_agent_line(i, value, line);
+	if (snprintf(all + len, RG_WHY_MAX - len, "%s%s", len ? ". Also, " : "", line) >= (int)(RG_WHY_MAX - len))
+		memcpy(all + RG_WHY_MAX - 4, "...", 4);
+}
+
 bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, const char *output, struct rg_position *ret)
 {
 	bool valid = true, restored = false;
@@ -150,8 +161,8 @@ bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, cons
 			restored = !strcmp(value, "yes");
 		else if (!strcmp(key, "role"))
 			ret->complete = !strcmp(value, "primary");
-		else if (!strcmp(key, "warning") && !*ret->warning)
-			rg_agent_line(i, value, ret->warning);
+		else if (!strcmp(key, "warning"))
+			add_warning(i, value, ret->warning);
 	}
 	if (restored && ret->data == RG_DATA_PRESENT)
 		ret->data = RG_DATA_RESTORED;

@@ -198,6 +198,9 @@ static void track_role(struct rg *rg, struct rg_copy_run *r, const struct rg_svc
 
 	if (r->at.joining_serial != s->sync->record.serial)
 		r->at.joining_serial = r->at.joining.n = 0;
+	if (epoch || !rg_has(&rg->cluster, RG_F_RESTARTS) ||
+		(rg_streams(rg_promoted(s), rg->self, NULL) && rg_copy_is_in_sync(s->sync, rg->self)))
+		r->at.restarts = false;
 	if (epoch == r->at.epoch)
 		return;
 	r->at.epoch = epoch;
@@ -322,7 +325,8 @@ static bool expects_standby(const struct rg *rg, const struct rg_svc *replica)
 	for (unsigned i = 0; s && r->at.epoch && rg->now_ms < r->promoted_ms + CONNECT_MS && i < s->sync->n_copies; i++) {
 		uint32_t nodeid = s->sync->copies[i].nodeid;
 
-		if (rg_copy_has_data(s->sync, nodeid) && !rg_ids_has(&s->sync->record.set, nodeid))
+		if (s->sync->copies[i].at.restarts ||
+			(rg_copy_has_data(s->sync, nodeid) && !rg_ids_has(&s->sync->record.set, nodeid)))
 			return true;
 	}
 	return false;
@@ -376,6 +380,7 @@ static void poll_ended(struct rg *rg, const struct rg_svc *replica, const struct
 	check_credit(r, &at);
 	note_owed(r, &at);
 	at.txn = r->at.txn;
+	at.restarts = r->at.restarts;
 	at.epoch = r->at.epoch;
 	at.joining = r->at.joining;
 	at.joining_serial = r->at.joining_serial;
@@ -508,6 +513,8 @@ void rg_copy_step_done(const struct rg *rg, const struct rg_svc *s, const struct
 
 	if (r && offset > r->at.offset)
 		r->at.offset = offset;
+	if (r && output && strstr(output, "restarts: yes"))
+		r->at.restarts = true;
 }
 
 bool rg_copy_holds_step(struct rg *rg, const struct rg_svc *s)

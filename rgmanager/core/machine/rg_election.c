@@ -62,8 +62,11 @@ static void elect(struct rg *rg, struct rg_svc *s)
 	rg_sync_propose(rg, s, set, "a primary is elected");
 }
 
-/* A primary that stops may have lost its own link. It gives up no running standby, since that one has to take over. */
-static struct rg_ids still_in_sync(const struct rg_svc *s, const struct rg_position *primary)
+/*
+ * A primary that stops may have lost its own link. It gives up no running standby, since that one has to take over.
+ * A former primary that restarts is the way back until the service has started. After that it would only hold commits up.
+ */
+static struct rg_ids still_in_sync(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_position *primary)
 {
 	const struct rg_sync *y = s->sync;
 	struct rg_ids kept = only(s->owner);
@@ -72,7 +75,8 @@ static struct rg_ids still_in_sync(const struct rg_svc *s, const struct rg_posit
 	for (unsigned i = 0; i < y->record.set.n; i++) {
 		uint32_t nodeid = y->record.set.id[i];
 		uint64_t lag, max_lag = y->record.async ? s->policy->max_lag : UINT64_MAX;
-		bool keeps_up = rg_streams(primary, nodeid, &lag) ? lag <= max_lag : !primary->complete;
+		bool delays = s->state == RG_STARTED && s->policy->mode != RG_STRICT && rg_copy_restarts(c, y, nodeid);
+		bool keeps_up = rg_streams(primary, nodeid, &lag) ? lag <= max_lag : !primary->complete && !delays;
 
 		if (rg_copy_of(y, nodeid)->proven && (keeps_up || stops))
 			rg_ids_add(&kept, nodeid);
@@ -86,8 +90,10 @@ static void admit(struct rg *rg, struct rg_svc *s, const struct rg_ids *joining)
 
 	rg_ids_join(&set, joining);
 	prove(s->sync, joining);
-	if (!s->req_verb && !(s->flags & RG_FLAG_FROZEN))
-		rg_ids_join(&s->late, joining);
+	/* A failback to the former primary would undo the switchover. */
+	for (unsigned i = 0; i < joining->n && !s->req_verb && !(s->flags & RG_FLAG_FROZEN); i++)
+		if (!rg_copy_restarts(&rg->cluster, s->sync, joining->id[i]))
+			rg_ids_add(&s->late, joining->id[i]);
 	rg_sync_propose(rg, s, set, "a standby has caught up");
 }
 
@@ -125,7 +131,7 @@ static void next_record(struct rg *rg, struct rg_svc *s)
 	struct rg_sync *y = s->sync;
 	struct rg_sync_record *r = &y->record;
 	const struct rg_position *primary = rg_promoted(s), *said = &rg_copy_of(y, r->primary)->at;
-	struct rg_ids kept = primary ? still_in_sync(s, primary) : r->set;
+	struct rg_ids kept = primary ? still_in_sync(&rg->cluster, s, primary) : r->set;
 	bool joins = said->joining_serial == r->serial;
 
 	if (was_promoted_by_hand(rg, s)) {

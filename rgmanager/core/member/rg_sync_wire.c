@@ -69,6 +69,7 @@ void rg_position_save(const struct rg_position *at, Hawser__RgPosition *ret)
 	ret->offset = at->offset;
 	ret->warning = (char *)at->warning;
 	ret->error = (char *)at->error;
+	ret->restarts = at->restarts;
 	ret->epoch = at->epoch;
 	ret->streaming = (uint32_t *)at->streaming.id;
 	ret->lag = (uint64_t *)at->lag;
@@ -91,6 +92,7 @@ struct rg_position rg_position_load(const Hawser__RgPosition *m)
 		.offset = m->offset,
 		.epoch = m->epoch,
 		.streaming = ids_of(m->streaming, m->n_streaming),
+		.restarts = m->restarts,
 		.complete = m->complete,
 		.joining = ids_of(m->joining, m->n_joining),
 		.joining_serial = m->joining_serial,
@@ -109,7 +111,7 @@ bool rg_position_equal(const struct rg_position *a, const struct rg_position *b)
 	       a->complete == b->complete && a->joining_serial == b->joining_serial && rg_ids_equal(&a->joining, &b->joining) &&
 	       a->streaming.n == b->streaming.n && !memcmp(a->streaming.id, b->streaming.id, a->streaming.n * sizeof(uint32_t)) &&
 	       !memcmp(a->lag, b->lag, a->streaming.n * sizeof(uint64_t)) && !strcmp(a->identity, b->identity) &&
-	       !strcmp(a->warning, b->warning) && !strcmp(a->error, b->error);
+	       !strcmp(a->warning, b->warning) && !strcmp(a->error, b->error) && a->restarts == b->restarts;
 }
 
 void rg_syncs_append(struct clu_buf *b, Hawser__RgSync *one)

@@ -158,6 +158,8 @@ void rg_place_by_copies(const struct rg_cluster *c, const struct rg_svc *s, stru
 		if (places[i].why == RG_NOT_IN_SYNC)
 			places[i].other = rg_copy_excludes(c, s, places[i].nodeid);
 		avoided[i] = y && y->record.primary == places[i].nodeid ? "has the primary, and a standby is in sync (standby_of=)" : NULL;
+		if (y && rg_copy_restarts(c, y, places[i].nodeid))
+			avoided[i] = "has a former primary that is no standby yet (standby_of=)";
 	}
 	(void)rg_place_avoid(c, s, places, RG_NOT_IN_SYNC, avoided);
 }

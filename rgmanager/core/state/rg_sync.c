@@ -32,6 +32,11 @@ bool rg_copy_is_in_sync(const struct rg_sync *y, uint32_t nodeid)
 	return rg_ids_has(&y->record.set, nodeid) && rg_copy_of(y, nodeid)->proven;
 }
 
+bool rg_copy_restarts(const struct rg_cluster *c, const struct rg_sync *y, uint32_t nodeid)
+{
+	return rg_has(c, RG_F_RESTARTS) && rg_copy_of(y, nodeid)->at.restarts;
+}
+
 uint32_t rg_sync_awaited(const struct rg_sync *y)
 {
 	struct rg_ids all = y->record.set;

@@ -38,6 +38,7 @@ struct rg_position {
 	char identity[RG_DATA_ID_MAX];
 	uint64_t offset;
 	char warning[RG_WHY_MAX], error[RG_WHY_MAX]; /* from the agent */
+	bool restarts; /* its demotion has restarted the server, and it is not back in sync yet */
 	/* Of the primary: */
 	uint64_t epoch; /* in which it was promoted; 0: it is a standby */
 	struct rg_ids streaming;
@@ -76,6 +77,7 @@ int rg_sync_compare(const struct rg_sync_record *a, const struct rg_sync_record 
 const struct rg_copy *rg_copy_of(const struct rg_sync *y, uint32_t nodeid); /* never NULL */
 bool rg_copy_has_data(const struct rg_sync *y, uint32_t nodeid); /* of the record's identity */
 bool rg_copy_is_in_sync(const struct rg_sync *y, uint32_t nodeid); /* in the set, and proven */
+bool rg_copy_restarts(const struct rg_cluster *c, const struct rg_sync *y, uint32_t nodeid);
 /* A node whose disk may hold a newer record, and that has not shown its own; 0: none. */
 uint32_t rg_sync_awaited(const struct rg_sync *y);
 bool rg_sync_authorizes(const struct rg_sync *y, uint32_t nodeid); /* that node is the primary, and may act on the record */

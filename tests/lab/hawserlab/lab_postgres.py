@@ -16,11 +16,13 @@ from .lab_state import LabError, in_cgroup, in_netns, read_file, wait_for
 
 VERSION = max((path.split("/")[4] for path in glob.glob("/usr/lib/postgresql/*/bin/postgres")), key=float, default="")
 BIN = "/usr/lib/postgresql/%s/bin" % VERSION
+# The prefix of a later PostgreSQL for a major upgrade. Without it, pg_upgrade goes to the same version.
+NEXT = os.environ.get("HAWSER_NEXT_POSTGRES", os.path.dirname(BIN))
 CLUSTER = VERSION + "/hawser"
 CONFIG = "/etc/postgresql/%s/postgresql.conf" % CLUSTER
 DATA = "/var/lib/postgresql/" + CLUSTER
 SERVICE = "service:db"
-PASSWORD = "it's a:\\ $(secret)"
+PASSWORD = "it's a:\\ $(secret) %s"
 SCHEMA = "CREATE ROLE app LOGIN; CREATE TABLE written (id bigint); GRANT ALL ON written TO app"
 CLIENTS = "host postgres app 10.77.0.0/24 trust"
 SLOW = 120
@@ -48,6 +50,16 @@ def create(node: Any) -> None:
     node.run("sh", "-c", 'echo "$0" >>"$1"/pg_hba.conf', CLIENTS, os.path.dirname(CONFIG), check=True)
 
 
+def add_next_version(node: Any) -> str:
+    """Installs NEXT until the node's next boot, and returns its version."""
+    version = str(node.run(NEXT + "/bin/postgres", "-V", check=True).out.split()[2].split(".")[0])
+    if version != VERSION:
+        node.run("sh", "-ec", f"""mkdir /run/upper /run/work; d=/usr/lib/postgresql
+            mount -t overlay -o lowerdir=$d,upperdir=/run/upper,workdir=/run/work next $d
+            ln -sfn {NEXT} $d/{version}""", check=True)
+    return version
+
+
 def install(nodes: Sequence[Any]) -> None:
     """The first node gets the table, and the others are prepared as standbys."""
     def one(node: Any) -> None:
@@ -67,8 +79,8 @@ def make(count: int = 2, token: int = 1000, **options: Any) -> Any:
     return lab_cluster.make(count, conf, clients=1, **options)
 
 
-def start(cluster: Any, mode: str = "sync", more: str = "") -> None:
-    """Boots, and adds the service and MORE. n1 is the primary."""
+def start(cluster: Any, mode: str = "sync", more: str = "", released: bool = False) -> None:
+    """Boots, and adds the service and MORE. n1 is the primary; a RELEASED installation must be told so."""
     first = cluster.lab.nodes[0]
     cluster.start()
     install(cluster.lab.nodes)
@@ -76,7 +88,7 @@ def start(cluster: Any, mode: str = "sync", more: str = "") -> None:
                '<ip address="%s/24" sleeptime="0"/></postgresql></service>' % (mode, CONFIG, VIP))
     first.write("/etc/cluster/new.conf", raise_version(cluster.conf).replace("</rm>", service + more + "</rm>"))
     first.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=SLOW, check=True)
-    first.run("clusvcadm", "-e", "db", "-m", first.name, "--accept-loss", timeout=SLOW, check=True)
+    first.run("clusvcadm", "-e", "db", *["-m", first.name, "--accept-loss"] * released, timeout=SLOW, check=True)
     wait_redundant(cluster)
 
 

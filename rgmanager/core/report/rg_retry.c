@@ -7,6 +7,7 @@
 #include "rg_report_priv.h"
 
 #define ATTEMPTS 5u /* an address or a switch's spanning tree may come a minute after the carrier */
+#define COPY_RETRY_MS 60000u
 
 void rg_retry_link_back(struct rg *rg, uint64_t down_ms)
 {
@@ -28,9 +29,11 @@ static const char *new_chance(const struct rg *rg, const struct rg_svc *s)
 
 	if (r->attempts)
 		return "a link is back that was down when its start failed";
-	if (r->start_ms || rg_rate(&rg->cluster, s, rg->self, &fit) == RG_ILLEGAL || fit != RG_FITS || !rg_disks_are_free(rg, s))
+	if (r->start_ms && !(s->sync && s->sync->record.set.n < s->sync->n_copies && rg->now_ms >= r->start_ms + COPY_RETRY_MS))
 		return NULL;
-	return "a node that has not tried it has room";
+	if (rg_rate(&rg->cluster, s, rg->self, &fit) == RG_ILLEGAL || fit != RG_FITS || !rg_disks_are_free(rg, s))
+		return NULL;
+	return r->start_ms ? "the other copies cannot catch up without a primary" : "a node that has not tried it has room";
 }
 
 static void send_retry(struct rg *rg, struct rg_svc *s, const char *why)

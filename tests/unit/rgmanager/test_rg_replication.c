@@ -415,6 +415,21 @@ static void a_refused_promotion_can_be_forced(void **state)
 	w_free(w);
 }
 
+static void the_last_copy_in_sync_is_tried_again(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_fail(w, "2 promote store:main");
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	w_unfail(w);
+	w_time(w, 30000);
+	w_expect(w, DB, RG_STOPPED, 0);
+	w_time(w, 40000);
+	w_expect(w, DB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_copy_that_still_recovers_is_awaited(void **state)
 {
 	struct world *w = serving(SYNC("1"));
@@ -494,6 +509,7 @@ int main(void)
 		cmocka_unit_test(a_running_copy_that_goes_back_is_old),
 		cmocka_unit_test(without_a_record_the_newest_copy_must_be_named),
 		cmocka_unit_test(a_refused_promotion_can_be_forced),
+		cmocka_unit_test(the_last_copy_in_sync_is_tried_again),
 		cmocka_unit_test(a_copy_that_still_recovers_is_awaited),
 		cmocka_unit_test(strict_keeps_no_unlisted_standby),
 		cmocka_unit_test(a_promotion_by_hand_needs_the_operator),

@@ -144,6 +144,8 @@ static const struct {
 		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
 		" served by address and port. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
 		"and syncdaemon, and does not start without a link." },
+	{ "/cluster/rm//router[@fitness_program]",
+		"Until all nodes are upgraded, a failing fitness_program may not move this router. Move it with clusvcadm -r then." },
 	{ "/cluster/cman[@two_node='1'][not(@wait_for_all)]",
 		"A node that starts without its peer now waits a minute before it believes that the peer is off. It waits on "
 		"while an address of the peer or of a service answers. Behind a proxy for ARP, run fence_node PEER." },

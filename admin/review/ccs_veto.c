@@ -269,6 +269,32 @@ static bool a_member_cannot_follow(const struct clu_conf *in_force, const struct
 	return cannot;
 }
 
+static unsigned count_tracks(const struct clu_node *x)
+{
+	unsigned n = 0;
+
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
+		n += count_tracks(c) + !strcmp(clu_node_name(c), "track");
+	return n;
+}
+
+/* COMPAT: release 1.0.0 takes a track for a resource without an agent. Its cmand publishes no settings. */
+static bool adds_track_too_early(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	struct cman_outcome o = { .why = CLU_BUF_INIT };
+	const char *old = NULL;
+
+	if (count_tracks(clu_conf_root(new)) > count_tracks(clu_conf_root(in_force)))
+		(void)cman_outcome_ask("wait", 0, &o);
+	for (unsigned i = 0; i < o.n_nodes && !old; i++)
+		if (o.nodes[i].tells_daemons && !*o.nodes[i].settings)
+			old = clu_conf_node_name(in_force, o.nodes[i].nodeid);
+	if (old)
+		clu_buf_printf(why, "<track> cannot be added while %s runs release 1.0.0: finish the upgrade of all nodes first", old);
+	cman_outcome_free(&o);
+	return old;
+}
+
 /* qdiskd keeps these while it runs. After one node's restart, both sides of a split could get votes. */
 static bool splits_quorum_disk(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
 {
@@ -439,6 +465,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (a_member_cannot_follow(in_force, new, why) || (clu_running("qdiskd") && splits_quorum_disk(in_force, new, why)))
 		return true;
 	if (relies_on_silent_device(in_force, new, why) || removes_needed_link(in_force, new, why))
+		return true;
+	if (adds_track_too_early(in_force, new, why))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

@@ -63,10 +63,11 @@ class HawserRouters(RouterSite):
 
     def start(self) -> None:
         self.prepare(stage=STAGE)
-        pair = "primary = %s\nbackup = %s\nbackup_active = 1\n" % tuple(node.address() for node in self.nodes)
-        converted = run_checked([STAGE + "/sbin/lvs_convert", "--to=lvs.cf", self.nodes[0].path(KEEPALIVED_CONF)])
+        routers = "--routers=" + ",".join(node.address() for node in self.nodes)
+        files = [node.path(KEEPALIVED_CONF) for node in self.nodes]
+        converted = run_checked([STAGE + "/sbin/lvs_convert", "--to=lvs.cf", routers, *files])
         for node in self.nodes:
-            node.write(LVS_CF, pair + converted)
+            node.write(LVS_CF, converted)
         self.lab.boot()
 
     def settled(self) -> Any:

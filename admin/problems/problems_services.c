@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Problems of services. One that is on its way and waits for nothing has none. */
+#include "clu_preflight.h"
 #include "problems_parts.h"
 
 static json_t *add(struct problems *p, enum problem_severity severity, const char *kind, const json_t *s, const char *what)
@@ -162,6 +163,23 @@ static void service(struct problems *p, const json_t *s, bool maintenance)
 	}
 }
 
+static void unfit_owners(struct problems *p)
+{
+	const json_t *item;
+
+	EACH(item, GET(p->outlook, "findings")) {
+		const char *node = text_of(item, "node"), *name = text_of(item, "service");
+		json_t *f;
+
+		if (!text_is(item, "file", CLU_FOUND_UNFIT_OWNER))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "service-unfit", ABOUT("service", name, "node", node),
+			"%s runs on %s, which is unfit for it", name, node);
+		problem_cause(f, "%s", text_of(item, "why"));
+		problem_remedy(f, "on %s: %s", node, text_of(item, "remedy"));
+	}
+}
+
 void problems_of_services(struct problems *p)
 {
 	bool maintenance = *text_of(GET(p->state, "cluster"), "maintenance");
@@ -169,4 +187,5 @@ void problems_of_services(struct problems *p)
 
 	EACH(s, p->services)
 		service(p, s, maintenance);
+	unfit_owners(p);
 }

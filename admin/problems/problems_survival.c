@@ -88,6 +88,8 @@ static void findings(struct problems *p)
 		const char *const *about = *service ? ABOUT("service", service, "node", node) : ABOUT("node", node);
 		json_t *f;
 
+		if (text_is(item, "file", CLU_FOUND_UNFIT_OWNER))
+			continue;
 		if (is_presence(item)) {
 			presence(p, item);
 			continue;

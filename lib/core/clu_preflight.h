@@ -81,6 +81,8 @@ enum clu_answer {
 #define CLU_FOUND_ALL "all of it"
 #define CLU_FOUND_PART "a part of it"
 #define CLU_FOUND_NOTHING "nothing of it"
+/* The subject of a finding that the node which runs a service fails its tracks. */
+#define CLU_FOUND_UNFIT_OWNER "its owner"
 
 struct clu_preflight_result {
 	enum clu_question question;

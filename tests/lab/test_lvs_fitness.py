@@ -75,7 +75,7 @@ def test_unfit_standby_is_a_problem_and_gets_the_router_only_when_it_is_fitter(c
     wait_for(lambda: "track proxy fails" in problems(), problems, every=1)
     router.run("touch", "/run/unfit", check=True)
     wait_for(lambda: "fitness_program fails" in problems(), problems, every=1)
-    assert cluster.wait_service().owner == router.name
+    assert cluster.wait_service().owner == router.name and "which is unfit for it" in problems()
     other.run("rm", "/run/dead", check=True)
     serves(cluster, other)
     assert [node.run("test", "-e", "/run/active").code for node in (router, other)] == [1, 0]

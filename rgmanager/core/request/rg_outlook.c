@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_preflight.h"
 #include "rg_preflight.h"
 #include "rg_request_priv.h"
 
@@ -97,6 +98,8 @@ static void add_tracked(const struct rg_svc *s, struct findings *all)
 		f.svc = (char *)s->name;
 		f.why = s->obstacles[i].why;
 		f.remedy = (char *)"repair what the service tracks";
+		if (s->state == RG_STARTED && s->obstacles[i].nodeid == s->owner)
+			f.file = (char *)CLU_FOUND_UNFIT_OWNER;
 		if (s->obstacles[i].kind == RG_TRACKED && s->obstacles[i].ability != RG_ABLE && !s->gone)
 			add(all, &f, s->obstacles[i].nodeid);
 	}

@@ -140,6 +140,8 @@ static void each_state_has_its_problems(void **state)
 			"The cluster is in maintenance mode|web does not run on n1|web runs in part on n2" },
 		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n1'") "}", "web runs on n1, and a part of it also on n2" },
 		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n2'") "}", "" },
+		{ "{'outlook':{'findings':[{'service':'service:web','node':'n1','file':'its owner','why':'a','remedy':'b'}]}}",
+			"web runs on n1, which is unfit for it" },
 		{ "{'outlook':{'unanswered':true}}", "A member has not answered the preflight check" },
 		{ "{" FATE("'to':null") "}", "1 service would not survive the loss of n1" },
 		{ "{" FATE("'to':null,'expected':true") "}", "" },

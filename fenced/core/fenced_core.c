@@ -106,6 +106,16 @@ static void on_message(struct fdom *d, const struct clu_message *msg)
 	hawser__fdom_message__free_unpacked(m, NULL);
 }
 
+/*
+ * After a split, dlm_controld ends the corosync of nodes that come back, and with it the quorum that their fencing needs.
+ * Only a boot frees the kernel's locks, and gives the others this vote again.
+ */
+static bool is_stranded(const struct fdom *d)
+{
+	return d->local.stateful && fdom_victim_count(&d->domain) && d->opt.holdings &&
+	       d->opt.holdings(d->opt.holdings_ctx) & FDOM_HOLDS_KERNEL_LOCKS;
+}
+
 static void on_peer(struct fdom *d, const struct clu_peer *p)
 {
 	if (p->kind != CLU_PEER_COROSYNC || p->up)
@@ -114,6 +124,10 @@ static void on_peer(struct fdom *d, const struct clu_peer *p)
 	fdom_announce(d, FDOM_CAUSE_COROSYNC);
 	if (d->local.shutdown || d->local.end_waits)
 		clu_out_exit(d->out);
+	else if (is_stranded(d))
+		clu_out_fatal(d->out, CLU_FATAL_RESET,
+			"corosync has gone while a fencing is pending, and this node uses the kernel's lock manager: the machine "
+			"is reset, since the others may lack the quorum to fence it");
 	else if (fdom_is_member(d))
 		clu_out_fatal(d->out, 1,
 			"cluster is down (corosync has gone), exiting; fence domain abandoned: the other nodes will fence this one");

@@ -48,6 +48,30 @@ static void expect_all_back(void)
 	}
 }
 
+static bool resets_without_corosync(uint32_t id)
+{
+	const struct clu_event gone = { .type = CLU_EV_PEER, .now_ms = w.now_ms, .u.peer.kind = CLU_PEER_COROSYNC };
+	struct clu_out *out = clu_out_new();
+	bool resets = false;
+
+	assert_int_equal(fdom_ops.step(w.n[id].d, &gone, out), 0);
+	for (unsigned i = 0; i < clu_out_count(out); i++)
+		resets |= clu_out_get(out, i)->type == CLU_ACT_FATAL && clu_out_get(out, i)->u.fatal.code == CLU_FATAL_RESET;
+	clu_out_free(out);
+	return resets;
+}
+
+static void test_kernel_locks_without_corosync_need_a_boot_after_a_split(void **state)
+{
+	begin(3, 0);
+	held[1] = held[2] = FDOM_HOLDS_KERNEL_LOCKS;
+	assert_false(resets_without_corosync(1));
+	connect_up_to(1);
+	assert_true(resets_without_corosync(2));
+	assert_false(resets_without_corosync(3));
+	fw_done(&w);
+}
+
 static void test_stopped_nodes_rejoin(void **state)
 {
 	begin(5, 0);
@@ -225,6 +249,7 @@ int main(void)
 		cmocka_unit_test(test_a_node_that_stays_away_is_fenced),
 		cmocka_unit_test(test_silence_shows_an_outage_that_cost_no_quorum),
 		cmocka_unit_test(test_locks_and_imports_are_fenced_at_once),
+		cmocka_unit_test(test_kernel_locks_without_corosync_need_a_boot_after_a_split),
 		cmocka_unit_test(test_a_slow_stop_is_waited_for),
 		cmocka_unit_test(test_a_frozen_service_is_not_waited_for),
 		cmocka_unit_test(test_a_new_corosync_is_no_new_boot),

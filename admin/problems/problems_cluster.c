@@ -350,6 +350,9 @@ static void victim(struct problems *p, const json_t *node)
 	} else if (text_is(node, "state", "fencing") && !number_of(node, "attempts")) {
 		problem_cause(f, "%s", text_of(node, "why"));
 		problem_remedy(f, "wait for the fence agent; fence_tool ls shows its progress");
+	} else if (GET(node, "remedy") && text_is(node, "remedy", "")) {
+		problem_cause(f, "%s", text_of(node, "why"));
+		problem_remedy(f, "wait for that stop; do not acknowledge its fencing");
 	} else {
 		problem_cause(f, "%s", text_of(node, "why"));
 		problem_remedy(f, "%s" PROBLEM_ONLY_IF_OFF, text_of(node, "remedy"));

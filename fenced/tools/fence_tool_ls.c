@@ -24,9 +24,9 @@ static void print_victims(FILE *f, const Hawser__FencedNews *news, uint64_t now_
 		fprintf(f, "nodeid %u name %s state %s reason %s for %llu s attempts %u\n", v->nodeid, v->name,
 			v->state, v->reason, (unsigned long long)age, v->attempts);
 		fprintf(f, "  waits for: %s\n", v->why);
-		if (news->quorate)
+		if (news->quorate && *v->remedy)
 			fprintf(f, "  if you know that %s is off, end the wait with: %s\n", v->name, v->remedy);
-		else
+		else if (!news->quorate)
 			fprintf(f, "  the state of %s is unknown without quorum: it may run the services\n", v->name);
 	}
 	fprintf(f, "\n");

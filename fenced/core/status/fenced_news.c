@@ -48,7 +48,8 @@ static void news_victim(const struct fdom *d, struct news *w, const struct fdom_
 	v->state = (char *)fdom_vstate_names[n->v.state];
 	v->reason = (char *)fdom_reason_names[n->v.reason];
 	v->why = w->why[i];
-	v->remedy = w->remedy[i];
+	/* A node that is stopping its services is not off, and needs no help. */
+	v->remedy = n->v.report == FDOM_REPORT_STOPPING ? (char *)"" : w->remedy[i];
 	v->since_us = n->v.since_us;
 	v->attempts = n->v.attempts;
 	v->fencer = n->v.fencer;

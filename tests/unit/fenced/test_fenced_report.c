@@ -138,6 +138,7 @@ static void test_a_slow_stop_is_waited_for(void **state)
 	outage();
 	fw_advance(&w, FDOM_STOP_MS - 1000);
 	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "stops its services"));
+	assert_string_equal(fw_victim(&w, 1, 3)->remedy, "");
 	held[3] = 0;
 	expect_all_back();
 	held[3] = FDOM_HOLDS_SERVICE;

@@ -230,7 +230,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 		}
 	}
 	q.target = target ? target->nodeid : 0;
-	primary = clusvcadm_copies_before(v->letter, svc);
+	primary = v == &accept_loss ? 0 : clusvcadm_copies_before(v->letter, svc);
 	if (v->letter == 'r' || v->letter == 'M')
 		printf("Trying to %s %s%s%s...", v->words, svc, target ? " to " : "", target ? target->name : "");
 	else if (target)

@@ -15,10 +15,11 @@
 
 #define WAIT_MS 20000u
 #define LOOK_MS 100
+#define NOWHERE UINT32_MAX /* the node of a copy that does not run */
 
 typedef bool visitor(const Hawser__RgServiceInfo *copy);
 
-/* Visits the copy of one node, or with 0 each copy that runs. Returns a node for which the visitor returns true, or 0. */
+/* Visits the copy of one node, or with 0 each copy. Returns the node of one for which the visitor returns true, or 0. */
 static uint32_t visit(const char *svc, uint32_t nodeid, visitor *look)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
@@ -33,8 +34,8 @@ static uint32_t visit(const char *svc, uint32_t nodeid, visitor *look)
 	for (size_t i = 0; all && i < all->n_services; i++) {
 		const Hawser__RgServiceInfo *s = all->services[i];
 
-		if (!strcmp(s->replica_of, svc) && s->owner && (!nodeid || s->owner == nodeid) && look(s))
-			found = s->owner;
+		if (!strcmp(s->replica_of, svc) && (!nodeid || s->owner == nodeid) && look(s))
+			found = s->owner ? s->owner : NOWHERE;
 	}
 	protobuf_c_message_free_unpacked(m, NULL);
 	return found;
@@ -50,7 +51,14 @@ static void wait_while(const char *svc, uint32_t nodeid, visitor *holds)
 
 static bool is_about_to_report(const Hawser__RgServiceInfo *copy)
 {
-	return !strcmp(copy->role, "none") && (copy->state == RG_STARTING || copy->state == RG_STARTED);
+	bool is_new = copy->state == RG_STOPPED && !copy->last_owner;
+
+	return !strcmp(copy->role, "none") && (is_new || copy->state == RG_STARTING || copy->state == RG_STARTED);
+}
+
+static bool may_be_promoted(const Hawser__RgServiceInfo *copy)
+{
+	return !*copy->sync_fault;
 }
 
 static bool is_primary(const Hawser__RgServiceInfo *copy)
@@ -78,13 +86,14 @@ static bool is_in_sync(const Hawser__RgServiceInfo *copy)
 /* Whoever stops a replicated service may be about to work on its data. */
 static bool name_running(const Hawser__RgServiceInfo *copy)
 {
-	printf("A copy still runs as a standby. Before you change its data, run: clusvcadm -d %s\n", copy->name);
+	if (copy->owner)
+		printf("A copy still runs as a standby. Before you change its data, run: clusvcadm -d %s\n", copy->name);
 	return true;
 }
 
 uint32_t clusvcadm_copies_before(char letter, const char *svc)
 {
-	if (letter == 'e')
+	if (letter == 'e' && !visit(svc, 0, may_be_promoted))
 		wait_while(svc, 0, is_about_to_report);
 	return strchr("rRB", letter) ? visit(svc, 0, warn_and_find_primary) : 0;
 }

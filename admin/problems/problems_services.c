@@ -68,6 +68,8 @@ static void stopped(struct problems *p, const json_t *s, bool maintenance)
 	const char *name = text_of(s, "name");
 	json_t *f = add(p, PROBLEM_FAULT, "service-down", s, "is stopped");
 
+	if (GET(s, "start_error"))
+		problem_cause(f, "on %s, %s", text_of(s, "last_owner"), text_of(s, "start_error"));
 	problem_cause(f, "%s", *text_of(s, "why") ? text_of(s, "why") : "it has not run yet");
 	if (maintenance) {
 		problem_remedy(f, "when the work is done: ccs_tool maintenance off");

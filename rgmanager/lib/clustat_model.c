@@ -101,9 +101,11 @@ static json_t *json_service(const struct clustat_report *r, const struct clustat
 		"replica", s->replica.of ? json_replica(&s->replica) : NULL);
 }
 
-static json_t *with_actions(json_t *j, const struct clustat_service *s)
+static json_t *with_details(json_t *j, const struct clustat_service *s)
 {
 	clu_finding_action(j, s->verb, s->arguments[0], s->arguments[1]);
+	if (s->start_error && *s->start_error)
+		json_object_set_new(j, "start_error", clu_json_text(s->start_error));
 	return j;
 }
 
@@ -113,7 +115,7 @@ static json_t *json_services(const struct clustat_report *r)
 
 	for (unsigned i = 0; i < r->n_services; i++)
 		if (clustat_service_shown(r, &r->services[i]))
-			json_array_append_new(list, with_actions(json_service(r, &r->services[i]), &r->services[i]));
+			json_array_append_new(list, with_details(json_service(r, &r->services[i]), &r->services[i]));
 	return list;
 }
 

@@ -35,6 +35,7 @@ struct clustat_service {
 	const char *why, *wait, *remedy; /* "" when there is nothing to say */
 	enum clu_verb verb; /* of the remedy's first step, and its arguments */
 	const char *arguments[2];
+	const char *start_error; /* on last_owner, if no node could start it; else NULL or "" */
 	const char *decision; /* who disabled or froze it, when and why; NULL: no reason was given */
 	const char *instance_of; /* the service of which it is an instance; NULL: it is none */
 	uint32_t instance_node, instances;

@@ -78,6 +78,7 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.remedy = s->remedy,
 			.verb = clu_verb_by_name(s->remedy_verb),
 			.arguments = { s->remedy_first, s->remedy_second },
+			.start_error = *s->replica_of ? NULL : s->agent_error,
 			.removed = s->removed,
 			.failures_in_a_row = s->failures_in_a_row,
 			.decision = s->has_reason ? s->decision : NULL,

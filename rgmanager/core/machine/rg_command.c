@@ -191,7 +191,7 @@ static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target
 
 	if (!o || o->kind == RG_START_HAS_FAILED || (force && o->kind != RG_ACTIVE_THERE))
 		return RG_ESUCCESS;
-	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.130s%s", rg_node_name(rg, target), o->why,
+	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, target), o->why,
 		o->kind == RG_ACTIVE_THERE ? "" : "; --force tries it");
 	*why = text;
 	return RG_EDOMAIN;

@@ -225,6 +225,8 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		fill_left_at(rg, rg_ledger_nodes(s, RG_UNPROVEN), o);
 	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
+	if (s->state == RG_STOPPED && !*o->replica_of && rg_failed_everywhere(s) && rg_start_failure_at(s, s->last_owner))
+		o->agent_error = (char *)rg_start_failure_at(s, s->last_owner);
 	if (fill_frozen(rg, s, o))
 		return;
 	if (rg_svc_waits(rg, s, &wait, &remedy)) {

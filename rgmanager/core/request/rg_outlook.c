@@ -157,6 +157,7 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	o.pending = rg_preflight_pending(rg);
 	o.maintenance_us = rg_maintenance_since_us(rg);
 	o.tie_breaker = has_tie_breaker(c->rm);
+	o.maintenance_steady = rg_maintenance_is_steady(c);
 	o.locked = c->locked;
 	a.done = true;
 	a.outlook = &o;

@@ -13,6 +13,7 @@
 #include "clu_conf_name.h"
 #include "clu_core.h"
 #include "clu_preflight.h"
+#include "clu_export.h"
 #include "clu_resource.h"
 #include "clu_running.h"
 #include "cman_links.h"
@@ -243,6 +244,26 @@ static bool drops_imported_export(const struct clu_conf *in_force, const struct 
 	return false;
 }
 
+/* The imports would wait for the former disk. */
+static bool drops_floating_export(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	const struct clu_node *root = clu_conf_root(in_force);
+
+	for (const struct clu_node *i = clu_node_path(root, "gnbd/import"); i; i = clu_node_next(i, "import")) {
+		const char *name = clu_node_attr(i, "name"), *server = clu_node_attr(i, "server");
+		const struct clu_export was = clu_export_find(root, name, server);
+		const struct clu_export is = clu_export_find(clu_conf_root(new), name, server);
+
+		if (!was.service || (is.service && !strcmp(was.device, is.device) && same_attr(was.service, is.service, "name")))
+			continue;
+		clu_buf_printf(why,
+			"the export \"%.80s\" would lose its device or service while nodes import it: first remove its <import>",
+			name);
+		return true;
+	}
+	return false;
+}
+
 /* By the settings that each member has published. Without cmand nothing reaches corosync, and the confirmation says so. */
 static bool a_member_cannot_follow(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
 {
@@ -460,7 +481,7 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 		return true;
 	if (ccs_maintenance(in_force) && !ccs_maintenance(new) && stops_an_orphaned_part(in_force, why))
 		return true;
-	if (drops_imported_export(in_force, new, why))
+	if (drops_imported_export(in_force, new, why) || drops_floating_export(in_force, new, why))
 		return true;
 	if (a_member_cannot_follow(in_force, new, why) || (clu_running("qdiskd") && splits_quorum_disk(in_force, new, why)))
 		return true;

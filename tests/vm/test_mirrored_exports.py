@@ -42,9 +42,14 @@ CONF = """<cluster name="shop" config_version="1"><cman expected_votes="3"/>
 """
 # The test pulls the plug itself.
 AGENT = "#!/bin/sh\ngrep -Eq '^(action|option)=(status|monitor|metadata)' || echo off >>%s/fencings\n"
-# An emulated node may miss the deadline of a tool.
+# An emulated node may miss the deadline of a tool. A request goes on then, and the test waits for its effect.
 SHELL = """cd /run; top=%s
 again() { for _ in 1 2 3 4 5; do "$@" && return; sleep 2; done; return 1; }
+clusvcadm() {
+    until nice -n -20 clusvcadm "$@" >said 2>&1 || grep 'no answer within the deadline' said; do
+        grep 'Could not connect' said || { cat said; return 1; }
+    done
+}
 await() { until eval "$1"; do sleep 3; done; }
 """
 BOOT = """mkdir -p /var/log/cluster /var/lib/hawser /etc/cluster/keys lock files; modprobe nbd nbds_max=1
@@ -73,7 +78,7 @@ SERVE = "again gnbd_serv; again rgmanager\n"
 # write DEVICE AREA NAME. A node that has crashed has forgotten its records.
 WRITE = """write() {
     await "[ -e $1 ]"; dd if=/dev/zero of=$1 bs=64k seek=$2 count=1 oflag=direct conv=notrunc
-    (set +e; $top/writer $1 $2 $3; echo $? >$3.rc) >$3.out 2>&1 &
+    (set +e; nice $top/writer $1 $2 $3; echo $? >$3.rc) >$3.out 2>&1 &
 }
 """
 LOGS = "cat /proc/drbd /run/*.out /run/follow.log; tail -n 15 /var/log/cluster/[fgr]*.log; dmesg | tail"
@@ -161,7 +166,8 @@ class Site:
         self.verify([self.client])
 
     def switchover(self):
-        self.sh(self.standby, "clusvcadm -r disk -m %s; grep ro:Primary /proc/drbd" % self.standby.address)
+        self.sh(self.standby, "clusvcadm -r disk -m %s; await 'grep ro:Primary /proc/drbd'"
+                % self.standby.address)
         self.swap()
 
     def crash_of_the_standby(self):

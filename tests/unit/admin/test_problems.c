@@ -34,6 +34,7 @@
 #define BY_HAND(findings)                         \
 	"{'outlook':{'findings':[" findings "]}," \
 	"'cluster':{'maintenance':'on;','services':[{'name':'service:web','state_name':'started','owner':'n1'}]}}"
+#define DISK(rest, n2) "{'disks':{'exports':[{'name':'a','servers':{'n2':true}," rest "}],'servers':{'n2':{" n2 "}}}}"
 #define AT_RISK "Quorum would not survive the loss of a node"
 
 static const char *const sound[] = {
@@ -93,6 +94,17 @@ static void each_state_has_its_problems(void **state)
 		{ "{'exports':{'exports':[{'name':'a','gone':false},{'name':'b','io_error':'full'},{'name':'c','gone':true}]}}",
 			"The export b of n1 fails requests|The export c of n1 fails requests" },
 		{ "{'imports':[{'name':'a','connected':true},{'name':'b','state':'fenced'}]}", "The import b does not work on n1" },
+		{ "{'imports':[{'name':'a','connected':true,'outdated':true}]}", "The import a on n1 does not match cluster.conf" },
+		{ "{'console_files':['a','b']}", "The console of n1 runs with former settings or keys" },
+		{ "{'disks':{'clashes':[{'name':'b','other':'a'}]}}", "The iSCSI disks a and b have the same id" },
+		{ DISK("'imported':true", "'exports':[{'name':'a','gone':true}]"), "The export a of n2 fails requests" },
+		{ DISK("'imported':true", "'error':'refused'"), "n2 does not export a, which other nodes import" },
+		{ DISK("'imported':true", "'exports':[],'complete':false"), "" },
+		{ DISK("'users':{'web':true}", "'exports':[]"), "1 service would not survive the loss of n2" },
+		{ DISK("'users':{'web':true},'multipath':true", "'exports':[]"), "" },
+		{ DISK("'service':'service:web'", "'exports':[]"), "" },
+		{ DISK("'service':'service:web'", "'error':'refused'"),
+			"n2 could not run web|1 service would not survive the loss of n1" },
 		{ "{'quorum':null}", "The quorum is not known on n1" },
 		{ "{'quorum':{'quorate':false}," N3_AWAY "," VICTIM "}", "The cluster has no quorum" },
 		{ "{'quorum':{'qnetd':'q'}}", "The quorum device gives n1 no votes" },

@@ -206,11 +206,15 @@ static void run_delivery(struct alertd *a, const struct clu_node *to, struct del
 	const struct alert alert = { clu_conf_cluster_name(a->conf), node ? node : "unknown", (time_t)(a->wall_us / 1000000),
 		GET(d->message, "new"), GET(d->message, "cleared") };
 	struct alert_command c;
+	struct clu_run run = { .id = (uint64_t)(d - a->deliveries) + 1, .argv = c.argv, .deadline_ms = ALERT_LIMIT_S * 1000 };
+	int r = alert_command(to, &alert, &c);
 
-	if (alert_command(to, &alert, &c) < 0)
+	run.input = c.input.data;
+	run.input_len = c.input.len;
+	if (r < 0)
 		clu_out_fatal(a->out, 1, "out of memory");
 	else
-		clu_out_run(a->out, &(struct clu_run){ .id = (uint64_t)(d - a->deliveries) + 1, .argv = c.argv, .input = c.input.data, .input_len = c.input.len, .deadline_ms = ALERT_LIMIT_S * 1000 });
+		clu_out_run(a->out, &run);
 	d->runs = true;
 	clu_buf_free(&c.input);
 }
@@ -464,7 +468,10 @@ void *alertd_core_new(const char *const *collector)
 
 	if (!a)
 		return NULL;
-	*a = (struct alertd){ .collector = collector, .shared = json_object(), .changed_ms = json_object(), .retry_ms = json_object(), .complete_ms = CLU_NEVER };
+	*a = (struct alertd){ .collector = collector, .complete_ms = CLU_NEVER };
+	a->shared = json_object();
+	a->changed_ms = json_object();
+	a->retry_ms = json_object();
 	if (a->shared && a->changed_ms && a->retry_ms)
 		return a;
 	alertd_core_free(a);

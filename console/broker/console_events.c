@@ -114,7 +114,8 @@ static void add_members(json_t *rows, struct clu_buf *warning)
 		if (!text_is(note, "event", "fdom.member") || !tm || !strftime(when, sizeof(when), "%F %T", tm))
 			continue;
 		json_array_append_new(rows, json_pack("{s:f, s:s, s:s, s:s, s:s, s:s}", "t", time_of(note), "time", when,
-						    "node", text_of(note, "object"), "event", text_is(note, "new", "member") ? "joined" : "left",
+						    "node", text_of(note, "object"),
+						    "event", text_is(note, "new", "member") ? "joined" : "left",
 						    "why", "", "details", text_of(note, "fields")));
 	}
 }

@@ -61,7 +61,8 @@ static void feed_range(unsigned first, unsigned last, struct clu_event ev)
 
 			if (a->type == CLU_ACT_SEND)
 				feed_range(w.first, NODES,
-					(struct clu_event){ CLU_EV_MESSAGE, .u.message = { n, a->u.bytes.data, a->u.bytes.len, false } });
+					(struct clu_event){ CLU_EV_MESSAGE,
+						.u.message = { n, a->u.bytes.data, a->u.bytes.len, false } });
 			if (a->type == CLU_ACT_RUN)
 				finish(n, &a->u.run);
 			if (a->type == CLU_ACT_REPLY) {

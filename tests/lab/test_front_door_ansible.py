@@ -36,7 +36,7 @@ def play(folder, nodes, *options, **variables):
     (folder / "site.yml").write_text("- {hosts: all, gather_facts: false, roles: [hawser]}\n")
     settings = {"ANSIBLE_ROLES_PATH": STAGE + "/share/ansible/roles", "ANSIBLE_PIPELINING": "1",
                 "ANSIBLE_TRANSPORT": "ssh", "ANSIBLE_REMOTE_TMP": "/tmp/ansible", "HOME": str(folder),
-                "LC_ALL": "C.UTF-8"}
+                "ANSIBLE_SSH_TRANSFER_METHOD": "piped", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(["ansible-playbook", "-v", "-i", "hosts.json", "site.yml", *options], cwd=folder, text=True,
                           env=os.environ | settings, stdin=subprocess.DEVNULL, capture_output=True,
                           timeout=600, check=False)

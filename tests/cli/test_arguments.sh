@@ -110,6 +110,9 @@ done <<X
 2|see|pulse b
 2|takes only|nanny b
 1|Usage|clufindhostname -n a b
+2|$many|hawser apply a b
+2|$many|hawser init a b
+2|$twice|hawser add web --name a --name b
 2|Usage|hawser-console b
 2|nothing else is expected|qdiskd b
 2|nothing else is expected|cmannotifyd b

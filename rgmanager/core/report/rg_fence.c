@@ -14,10 +14,14 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 		return;
 	}
 	rg_prefetch(rg, news);
-	/* What kept it from getting ready is over: it gets its time from now on. */
-	for (unsigned i = 0; rg->fence && rg->fence->n_victims && !news->n_victims && i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].lost && rg->cluster.nodes[i].present)
+	/* What kept it from getting ready is over: it gets its time from now on. So does a victim that has booted anew. */
+	for (unsigned i = 0; rg->fence && rg->fence->n_victims && i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
+		bool released = clu_lost_victim(rg->fence, n->nodeid) && !clu_lost_victim(news, n->nodeid);
+
+		if (n->lost && (released || (n->present && !news->n_victims)))
 			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	}
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	rg->fence = news;

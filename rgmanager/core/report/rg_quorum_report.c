@@ -18,6 +18,17 @@ void rg_check_quorum_waits(struct rg *rg)
 	}
 }
 
+/* The next RG_M_READY would fail a service for an old first stop, which the group has passed over while it ran elsewhere. */
+static void repeat_failed_first_stops(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->local->init_failed && !rg_may_be_active_on(s, rg->self))
+			s->local->inited = false;
+	}
+}
+
 void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 {
 	bool was = rg->quorum_known && rg->local_quorate;
@@ -31,6 +42,7 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 	rg_check_quorum_waits(rg);
 	if (was && !rg->local_quorate) {
 		rg->ready_sent = false;
+		repeat_failed_first_stops(rg);
 		rg_survey_cut_off(rg);
 		clu_out_note(rg->out, CLU_CRIT, "rg.quorum", "cluster", "quorate", "inquorate",
 			"quorum dissolved: every service on this node is stopped", NULL);

@@ -254,11 +254,46 @@ static void a_file_that_ccsd_keeps_is_sent_when_the_donor_has_left(void **state)
 	w_free(w);
 }
 
+static void an_old_first_stop_is_repeated_before_it_fails_a_service(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 2);
+	w_fail(w, "3 stop script:web");
+	w_up(w, 3);
+	w_unfail(w);
+	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_ESUCCESS);
+	w_quorum(w, 3, false);
+	w_run(w);
+	w_quorum(w, 3, true);
+	w_run(w);
+	w_expect(w, WEB, RG_DISABLED, 0);
+	w_free(w);
+}
+
+static void a_victim_that_has_booted_anew_gets_time_for_its_rgmanager(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 3);
+	w_crash(w, 1);
+	w_victim(w, 1);
+	w_time(w, RG_ASK_FENCE_MS - 1000);
+	w_fenced(w, 1, "member");
+	w_time(w, 2000);
+	assert_int_equal(w->fence_asked, 0);
+	w_time(w, RG_ASK_FENCE_MS);
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_without_quorum_disturbs_nobody),
 		cmocka_unit_test(the_one_without_quorum_leaves),
+		cmocka_unit_test(an_old_first_stop_is_repeated_before_it_fails_a_service),
+		cmocka_unit_test(a_victim_that_has_booted_anew_gets_time_for_its_rgmanager),
 		cmocka_unit_test(without_quorum_it_still_knows_who_was_lost_with_services),
 		cmocka_unit_test(ends_though_corosync_is_gone),
 		cmocka_unit_test(ends_with_something_active_and_corosync_gone),

@@ -235,7 +235,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \
 	planted/rg_promotable.c planted/rg_sync.c planted/rg_copy_run.c planted/rg_sync_commit.c planted/rg_sync_file.c \
 	planted/rg_election.c \
-	planted/rg_answers.c planted/rg_first_stop.c planted/rg_in_place.c planted/rg_ledger_file.c planted/rg_holders.c \
+	planted/rg_answers.c planted/rg_first_stop.c planted/rg_in_place.c planted/rg_ledger_file.c planted/rg_claimed.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \

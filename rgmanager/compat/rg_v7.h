@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What only release cf405b79 needs: as a member that speaks protocol 7, or on a node that goes back to it. Pure, as the core is. */
+/* What only release cf405b79 needs: as a member that speaks protocol 7, or on a node that goes back to it. Pure. */
 #ifndef RG_V7_H
 #define RG_V7_H
 
@@ -15,7 +15,8 @@ bool rg_v7_lists_disk(const struct rg_rm *rm, const char *identity);
 struct rg_v7_places {
 	struct rg_ids left_at, lost_at;
 };
-void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room, Hawser__RgServiceState *ret);
+void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room,
+	Hawser__RgServiceState *ret);
 void rg_v7_ledger_load(const struct rg_cluster *c, struct rg_svc *s, const Hawser__RgServiceState *o);
 void rg_v7_ledger_upgrade(const struct rg_cluster *c); /* the last member of protocol 7 has left */
 bool rg_v7_may_hold(const struct rg_svc *s, const struct rg_node *n); /* an update leaves claims there */

@@ -52,5 +52,6 @@ void rg_v7_ledger_upgrade(const struct rg_cluster *c)
 /* A failed service stays so when its node is fenced. */
 bool rg_v7_may_hold(const struct rg_svc *s, const struct rg_node *n)
 {
-	return rg_ledger_has(s, n->nodeid, RG_UNPROVEN) || (rg_may_be_active_on(s, n->nodeid) && (n->present || !rg_is_failed(s)));
+	return rg_ledger_has(s, n->nodeid, RG_UNPROVEN) ||
+	       (rg_may_be_active_on(s, n->nodeid) && (n->present || !rg_is_failed(s)));
 }

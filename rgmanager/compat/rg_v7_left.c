@@ -24,14 +24,20 @@
 #define HEAD_1 "hawser left 1\n"
 #define HEAD_2 "hawser left 2\n"
 
-enum kind { FROZEN, FAILED, DRAINS, DRAINED, NKINDS };
+enum kind {
+	FROZEN,
+	FAILED,
+	DRAINS,
+	DRAINED,
+	NKINDS
+};
 
 static const char *const kinds[NKINDS] = { "frozen ", "failed ", "drains ", "drained " };
 
 struct entry {
 	enum kind kind;
 	char svc[RG_NAME_MAX];
-	uint32_t number;	/* id of the node, or DRAINS: of the last change */
+	uint32_t number; /* id of the node, or DRAINS: of the last change */
 };
 
 struct reader {
@@ -119,7 +125,8 @@ void rg_v7_left_write(const Hawser__RgMessage *m, struct clu_buf *ret)
 {
 	clu_buf_str(ret, m->drains ? HEAD_2 : HEAD_1);
 	for (size_t i = 0; i < m->n_left; i++)
-		clu_buf_printf(ret, "%s%u %s\n", kinds[m->left[i]->failed ? FAILED : FROZEN], m->left[i]->nodeid, m->left[i]->svc);
+		clu_buf_printf(ret, "%s%u %s\n", kinds[m->left[i]->failed ? FAILED : FROZEN], m->left[i]->nodeid,
+			m->left[i]->svc);
 	if (m->drains)
 		clu_buf_printf(ret, "%s%" PRIu64 "\n", kinds[DRAINS], m->drains);
 	for (size_t i = 0; i < m->n_drained; i++)

@@ -502,7 +502,8 @@ void sim_promise_s3_stop_failure(struct sim_world *w, unsigned node, const struc
 	unsigned others = 0;
 
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained && !rg_ledger_has(s, c->nodes[i].nodeid, RG_UNATTENDED);
+		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained &&
+			  !rg_ledger_has(s, c->nodes[i].nodeid, RG_UNATTENDED);
 	if (!s->policy->stop_failure_fences || !(past_of(w, s->policy).failed & SIM_FAILED_STOP))
 		sim_fail(w, "S3: a node is to be fenced for %s, which has no failed stop or no on_stop_failure", s->name);
 	if (c->maintenance || s->decision.disabled.on || !others)

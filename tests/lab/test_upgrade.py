@@ -178,8 +178,7 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     assert (owners(cluster)["b"], owners(cluster)["c"]) == ("n1", "n2")
     n2.run("clusvcadm", "-Z", "b", timeout=30, check=True)
     runs = lab_witness.runs(cluster.lab, "b")
-    n1.kill("rgmanager", signal.SIGTERM)
-    wait_for(lambda: not n1.pids_of("rgmanager"), "rgmanager to end")
+    end_rgmanagers(n1)
     install(n1, lab_cluster.STAGE)
     n1.run("rgmanager", timeout=30, check=True)
     owners(cluster)
@@ -194,6 +193,41 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     wait_for(lambda: "witness-b to be stopped on n1" in n2.run("clusvcadm", "--why", "c").out, cluster.report)
     assert lab_witness.runs(cluster.lab, "b") == runs
     n2.run("clusvcadm", "-U", "b", timeout=30, check=True)
+    wait_for(lambda: lab_witness.current(cluster.lab, "b") == ["n2"], cluster.report)
+    lab_witness.check_never_twice(cluster.lab, "b")
+
+
+def end_rgmanagers(*nodes):
+    for node in nodes:
+        node.kill("rgmanager", signal.SIGTERM)
+        wait_for(lambda node=node: not node.pids_of("rgmanager"), "rgmanager to end")
+
+
+def test_the_ledger_follows_a_node_back_and_forth(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+    old = os.readlink(n2.path(INSTALLED))
+
+    def alone_with(stage):
+        end_rgmanagers(n2)
+        install(n2, stage)
+        n2.run("rgmanager", timeout=30, check=True)
+        wait_for(lambda: lab_witness.current(cluster.lab, "a") == ["n2"], cluster.report)
+
+    owners(cluster)
+    n2.run("clusvcadm", "-r", "b", "-m", "n1", timeout=30)
+    assert owners(cluster)["b"] == "n1"
+    n2.run("clusvcadm", "-Z", "b", timeout=30, check=True)
+    end_rgmanagers(n1, n3)
+    for stage in (lab_cluster.STAGE, old):
+        alone_with(stage)
+        assert "rgmanager to be started on n1" in n2.run("clusvcadm", "--why", "b").out
+    assert os.path.exists(n2.path("/var/lib/hawser/rgmanager.ledger"))
+
+    # The earlier release ends the entry, and leaves the ledger as it was.
+    n1.run("rgmanager", timeout=30, check=True)
+    wait_for(lambda: n2.run("clusvcadm", "-U", "b", timeout=30).code == 0, cluster.report)
+    end_rgmanagers(n1)
+    alone_with(lab_cluster.STAGE)
     wait_for(lambda: lab_witness.current(cluster.lab, "b") == ["n2"], cluster.report)
     lab_witness.check_never_twice(cluster.lab, "b")
 

@@ -32,7 +32,7 @@ const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, 
 const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x);
 struct clu_res rg_defs_resource(const struct rg_defs *d, const struct clu_node *x); /* of that */
 
-/* The next element of a service whose resource overlaps the identity, exclusive ones first; NULL at the end. *at is 0 at first. */
+/* The next element of a service that overlaps the identity, exclusive ones first; NULL at the end. *at is 0 at first. */
 const struct clu_node *rg_defs_next_use(const struct rg_defs *d, const char *identity, unsigned *at);
 bool rg_defs_has_repeats(const struct rg_defs *d); /* false: no exclusive resource overlaps another resource */
 

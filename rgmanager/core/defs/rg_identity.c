@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "rg_feature.h"
 #include "rg_lvs.h"
 #include "rg_tree.h"
 #include "rg_v7.h"
@@ -93,7 +92,8 @@ static bool is_in_other(void *pair, const struct rg_resource *r)
 
 bool rg_contest(const struct rg_policy *a, const struct rg_policy *b, char ret[RG_IDENTITY_MAX])
 {
-	return a && b && a != b && a->contested && b->contested && rg_each_resource(a, is_in_other, &(struct pair){ b, NULL, ret });
+	return a && b && a != b && a->contested && b->contested &&
+	       rg_each_resource(a, is_in_other, &(struct pair){ b, NULL, ret });
 }
 
 /* ---- names in the ledger ---- */
@@ -117,10 +117,10 @@ static bool visit_identity(void *visitor, const struct rg_resource *r)
 	return rg_needs_entry(&r->res) && v->fn(v->ctx, r->identity, reads ? RG_CONTESTED : r->sharing);
 }
 
-bool rg_identities(const struct rg_policy *p, uint32_t proto, rg_identity_fn *fn, void *ctx)
+bool rg_identities(const struct rg_policy *p, bool all_names, rg_identity_fn *fn, void *ctx)
 {
 	return rg_v7_identities(p, fn, ctx) ||
-	       (proto >= rg_feature_since(RG_F_LEDGER) && rg_each_resource(p, visit_identity, &(struct visitor){ fn, ctx }));
+	       (all_names && rg_each_resource(p, visit_identity, &(struct visitor){ fn, ctx }));
 }
 
 struct wanted {
@@ -139,9 +139,9 @@ static bool is_wanted(void *ctx, const char *identity, enum rg_sharing sharing)
 	return true;
 }
 
-bool rg_names_identity(const struct rg_policy *p, uint32_t proto, const char *identity, enum rg_sharing *ret_sharing)
+bool rg_names_identity(const struct rg_policy *p, bool all_names, const char *identity, enum rg_sharing *ret_sharing)
 {
-	return rg_identities(p, proto, is_wanted, &(struct wanted){ identity, ret_sharing });
+	return rg_identities(p, all_names, is_wanted, &(struct wanted){ identity, ret_sharing });
 }
 
 bool rg_is_disk_identity(const char *identity)
@@ -151,25 +151,25 @@ bool rg_is_disk_identity(const char *identity)
 
 struct former {
 	const struct rg_policy *policy;
-	uint32_t proto;
+	bool all_names;
 };
 
 static bool is_new_disk(void *former, const char *identity, enum rg_sharing sharing)
 {
 	const struct former *f = former;
 
-	return rg_is_disk_identity(identity) && !rg_names_identity(f->policy, f->proto, identity, NULL);
+	return rg_is_disk_identity(identity) && !rg_names_identity(f->policy, f->all_names, identity, NULL);
 }
 
-bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, uint32_t proto)
+bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, bool all_names)
 {
-	return now && now->has_storage && rg_identities(now, proto, is_new_disk, &(struct former){ old, proto });
+	return now && now->has_storage && rg_identities(now, all_names, is_new_disk, &(struct former){ old, all_names });
 }
 
-bool rg_is_unlisted_disk(const struct rg_rm *rm, uint32_t proto, const char *identity)
+bool rg_is_unlisted_disk(const struct rg_rm *rm, bool all_names, const char *identity)
 {
 	unsigned at = 0;
 
 	return rg_is_disk_identity(identity) && !rg_v7_lists_disk(rm, identity) &&
-	       !(proto >= rg_feature_since(RG_F_LEDGER) && rg_defs_next_use(rm->defs, identity, &at));
+	       !(all_names && rg_defs_next_use(rm->defs, identity, &at));
 }

@@ -34,15 +34,16 @@ bool rg_contest(const struct rg_policy *a, const struct rg_policy *b, char ret[R
 bool rg_needs_entry(const struct clu_res *r); /* in the ledger; many nodes and services may mount a cluster file system */
 /*
  * Calls fn for the names of the service's resources in the ledger, until that returns true. Returns whether it did.
- * A resource also has its name of protocol 7, so claims stay valid when the group's protocol changes. A name may come twice.
+ * Each resource has its name of protocol 7, so claims stay valid when the group's protocol changes. all_names (RG_F_LEDGER)
+ * adds the model's, which is mostly the same.
  */
 typedef bool rg_identity_fn(void *ctx, const char *identity, enum rg_sharing sharing);
-bool rg_identities(const struct rg_policy *p, uint32_t proto, rg_identity_fn *fn, void *ctx);
+bool rg_identities(const struct rg_policy *p, bool all_names, rg_identity_fn *fn, void *ctx);
 /* Does the service name the resource? p and ret_sharing may be NULL. */
-bool rg_names_identity(const struct rg_policy *p, uint32_t proto, const char *identity, enum rg_sharing *ret_sharing);
+bool rg_names_identity(const struct rg_policy *p, bool all_names, const char *identity, enum rg_sharing *ret_sharing);
 
 bool rg_is_disk_identity(const char *identity); /* a device has many names, so two of these may be one */
-bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, uint32_t proto); /* each may be NULL */
-bool rg_is_unlisted_disk(const struct rg_rm *rm, uint32_t proto, const char *identity); /* no service has this device */
+bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now, bool all_names); /* each may be NULL */
+bool rg_is_unlisted_disk(const struct rg_rm *rm, bool all_names, const char *identity); /* no service has this device */
 
 #endif

@@ -28,7 +28,7 @@ struct search {
 	unsigned n_candidates;
 	struct resource *resources;
 	unsigned n_resources, room;
-	uint32_t proto;
+	bool all_names;
 	bool nomem;
 };
 
@@ -71,7 +71,7 @@ static void add_candidate(struct search *q, const struct rg_policy *p, bool adde
 	unsigned before = q->n_resources;
 	struct clu_buf all = CLU_BUF_INIT;
 
-	(void)rg_identities(p, q->proto, add_identity, q);
+	(void)rg_identities(p, q->all_names, add_identity, q);
 	if (q->n_resources == before)
 		describe(p->xml, 0, &all);
 	if (all.len)
@@ -120,9 +120,10 @@ static bool is_single_service(const struct rg_policy *p)
 	return !p->instances && !strcmp(clu_node_name(p->xml), "service");
 }
 
-int rg_renames(const struct rg_rm *old, const struct rg_rm *now, uint32_t proto, rg_rename_fn *fn, void *ctx)
+int rg_renames(const struct rg_rm *old, const struct rg_rm *now, bool all_names, rg_rename_fn *fn, void *ctx)
 {
-	struct search q = { .proto = proto, .candidates = calloc(old->n_policies + now->n_policies + 1, sizeof(*q.candidates)) };
+	struct search q = { .all_names = all_names,
+		.candidates = calloc(old->n_policies + now->n_policies + 1, sizeof(*q.candidates)) };
 
 	if (!q.candidates)
 		return -ENOMEM;

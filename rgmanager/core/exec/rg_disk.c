@@ -99,7 +99,8 @@ enum rg_ruling rg_protect_disk(struct rg *rg, struct rg_svc *s, const struct rg_
 	if (!o)
 		return RG_STEP_RUNS;
 	/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
-	if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && s->policy && o->policy > s->policy))
+	if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE ||
+		(o->state == RG_STARTING && s->policy && o->policy > s->policy))
 		return RG_STEP_WAITS;
 	snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node", i->key,
 		o->name, i->device, rg_node_name(rg, other_node(rg, o)));

@@ -134,7 +134,7 @@ bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identi
 {
 	const struct rg_local *l = s->local;
 
-	if (!rg_names_identity(s->policy, RG_PROTO_MAX, identity, NULL))
+	if (!rg_names_identity(s->policy, true, identity, NULL))
 		return true;
 	if (l->rebuild)
 		return rg_claims_find(&rg->cluster.claims, identity, s->name, rg->self);
@@ -171,7 +171,8 @@ static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, c
 	const struct rg_entry *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;
 	const struct rg_svc *o = e && e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 
-	return o && rg_may_hold_tree(o->local) && rg_is_unlisted_disk(rg->cluster.rm, rg->cluster.group_version, e->identity);
+	return o && rg_may_hold_tree(o->local) &&
+	       rg_is_unlisted_disk(rg->cluster.rm, rg_has(&rg->cluster, RG_F_LEDGER), e->identity);
 }
 
 /* What this node holds counts, not the claims: a new group may not have heard of them yet. */

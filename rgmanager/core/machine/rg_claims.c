@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The ledger's entries for resources that have left their services (rg_ledger.h). A claim ends only when its node reports the stop
- * (rg_claims_report.c), when that node is fenced, or by an operator's force.
+ * The ledger's entries for resources that have left their services (rg_ledger.h). A claim ends only when its node reports the
+ * stop (rg_claims_report.c), when that node is fenced, or by an operator's force.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -34,7 +34,7 @@ static bool claim_if_taken(void *ctx, const char *identity, enum rg_sharing shar
 	const struct former *f = ctx;
 	const struct rg_cluster *c = &f->rg->cluster;
 
-	if (rg_names_identity(f->next, c->group_version, identity, &sharing) && sharing != RG_CONTESTED)
+	if (rg_names_identity(f->next, rg_has(c, RG_F_LEDGER), identity, &sharing) && sharing != RG_CONTESTED)
 		return false;
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		if (holds_on(c, f->s, &c->nodes[i]))
@@ -48,10 +48,10 @@ void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version)
 		struct rg_svc *s = rg->cluster.svcs[i];
 		const struct rg_policy *p = rg_rm_policy(next, s->name);
 
-		if (rg_gains_disk(s->policy, p, rg->cluster.group_version))
+		if (rg_gains_disk(s->policy, p, rg_has(&rg->cluster, RG_F_LEDGER)))
 			s->disk_since = version;
 		if (s->holdings.n || s->owner || s->moving)
-			(void)rg_identities(s->policy, rg->cluster.group_version, claim_if_taken,
+			(void)rg_identities(s->policy, rg_has(&rg->cluster, RG_F_LEDGER), claim_if_taken,
 				&(struct former){ rg, s, p, version });
 		if (!s->owner && !s->moving && !rg_ledger_first(s, RG_UNATTENDED | RG_UNPROVEN, 0))
 			continue;
@@ -100,7 +100,7 @@ void rg_claims_restore(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		const struct rg_node *n = clu_conf_node_name(c->rm->conf, e->nodeid) ? rg_node_get(rg, e->nodeid) : NULL;
 
 		if (n && !n->ready && e->nodeid != from &&
-			!rg_names_identity(rg_rm_policy(c->rm, e->svc), c->group_version, e->name, NULL))
+			!rg_names_identity(rg_rm_policy(c->rm, e->svc), rg_has(c, RG_F_LEDGER), e->name, NULL))
 			claim(rg, e->name, e->svc, e->nodeid, e->since);
 	}
 }

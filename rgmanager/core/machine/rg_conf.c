@@ -52,7 +52,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	memset(s->needed, 0, sizeof(s->needed));
 	s->txn = rg->cluster.version << 20;
 	/* A new group cannot know since when a service has its disks. */
-	if (rg_gains_disk(NULL, s->policy, rg->cluster.group_version))
+	if (rg_gains_disk(NULL, s->policy, rg_has(&rg->cluster, RG_F_LEDGER)))
 		s->disk_since = rg->cluster.version;
 	s->local->inited = s->local->looked_in_vain = false;
 	clu_buf_free(&s->local->lack_said);

@@ -55,7 +55,7 @@ void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 		return;
 	if (disabled) {
 		d->disabled.on = true;
-		snprintf(d->disabled.reason, sizeof(d->disabled.reason), "%s", s->why);
+		snprintf(d->disabled.reason, sizeof(d->disabled.reason), "%.*s", RG_REASON_MAX, s->why);
 	}
 	d->frozen.on = d->frozen.on || frozen;
 	changed(rg, s, !frozen ? &d->disabled : !disabled ? &d->frozen
@@ -140,13 +140,11 @@ static void put(const struct rg_decided *d, Hawser__RgDecided *room, Hawser__RgD
 	*ret = d->on ? room : NULL;
 }
 
-/* Packed lists can be joined by appending them. */
 static void pack(const char *name, const struct rg_decision *d, struct clu_buf *ret)
 {
 	Hawser__RgDecision one = HAWSER__RG_DECISION__INIT, *list = &one;
 	Hawser__RgDecisions all = HAWSER__RG_DECISIONS__INIT;
 	Hawser__RgDecided disabled, frozen;
-	void *room;
 
 	if (!d->stamp)
 		return;
@@ -158,9 +156,7 @@ static void pack(const char *name, const struct rg_decision *d, struct clu_buf *
 	put(&d->frozen, &frozen, &one.frozen);
 	all.list = &list;
 	all.n_list = 1;
-	room = clu_buf_grow(ret, hawser__rg_decisions__get_packed_size(&all));
-	if (room)
-		hawser__rg_decisions__pack(&all, room);
+	rg_pack(&all.base, ret);
 }
 
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret)

@@ -96,7 +96,8 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **r
 	o->keeps_node = s->keeps_node;
 }
 
-static void holdings_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room, Hawser__RgServiceState *o)
+static void holdings_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room,
+	Hawser__RgServiceState *o)
 {
 	rg_v7_ledger_save(c, s, room, o);
 	o->holding_nodes = (uint32_t *)s->holdings.nodeid;

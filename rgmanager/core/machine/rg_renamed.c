@@ -38,6 +38,6 @@ static void rename_service(void *ctx, const struct rg_policy *old, const struct 
 
 void rg_rename_services(struct rg *rg, const struct rg_rm *next)
 {
-	if (rg->cluster.rm && rg_renames(rg->cluster.rm, next, rg->cluster.group_version, rename_service, rg) < 0)
+	if (rg->cluster.rm && rg_renames(rg->cluster.rm, next, rg_has(&rg->cluster, RG_F_LEDGER), rename_service, rg) < 0)
 		rg->error = -ENOMEM;
 }

@@ -50,7 +50,7 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 
 void rg_search_disks(struct rg *rg, struct rg_svc *s)
 {
-	s->was_unmanaged = rg_gains_disk(NULL, s->policy, rg->cluster.group_version);
+	s->was_unmanaged = rg_gains_disk(NULL, s->policy, rg_has(&rg->cluster, RG_F_LEDGER));
 	rg_plan_answers(rg, s);
 }
 

@@ -171,7 +171,7 @@ struct rg {
 struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n);
 const char *rg_node_name(const struct rg *rg, uint32_t nodeid);
 bool rg_is_lowest(const struct rg *rg); /* of the members: speaks for all, where one must */
-void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret); /* appends; messages in a row unpack as one, with their lists joined */
+void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret); /* appends; messages in a row unpack as one */
 void rg_send(struct rg *rg, Hawser__RgMessage *m);
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);

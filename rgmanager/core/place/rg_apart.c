@@ -53,8 +53,8 @@ static bool may_displace(const struct rg_cluster *c, const struct rg_svc *s, uin
 
 static bool gives_way(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid)
 {
-	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !rg_ledger_first(o, RG_UNATTENDED, 0) && precedes(c, s, o) && !rg_frozen_dependent(c, o) &&
-	       may_displace(c, s, nodeid);
+	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !rg_ledger_first(o, RG_UNATTENDED, 0) && precedes(c, s, o) &&
+	       !rg_frozen_dependent(c, o) && may_displace(c, s, nodeid);
 }
 
 /* The node is judged as it will be when o has left. rg_place_instances() discounts instances in any case. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Who has to wait for a claim (rg_claims.c). */
+/* Which entry of the ledger bars a start. */
 #include <string.h>
 
 #include "rg_rules_priv.h"
@@ -33,7 +33,7 @@ static const struct rg_entry *may_be_new_disk(const struct rg_cluster *c, const 
 		const struct rg_entry *e = &c->claims.list[i];
 
 		if (s->disk_since >= e->since && (e->nodeid != nodeid || strcmp(e->svc, s->name) != 0) &&
-			rg_is_unlisted_disk(c->rm, c->group_version, e->identity))
+			rg_is_unlisted_disk(c->rm, rg_has(c, RG_F_LEDGER), e->identity))
 			return e;
 	}
 	return NULL;
@@ -44,65 +44,61 @@ const struct rg_entry *rg_claim_against(const struct rg_cluster *c, const struct
 	struct search q = { &c->claims, s->name, nodeid, NULL };
 
 	if (c->claims.n)
-		(void)rg_identities(s->policy, c->group_version, is_claimed, &q);
+		(void)rg_identities(s->policy, rg_has(c, RG_F_LEDGER), is_claimed, &q);
 	return q.found || !s->disk_since || !s->policy ? q.found : may_be_new_disk(c, s, nodeid);
 }
 
-/* A holder that runs on until it gets another resource keeps its own claims just as long. */
-const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e)
+const struct rg_svc *rg_next_sharer(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at,
+	char identity[RG_IDENTITY_MAX])
 {
-	for (unsigned i = 0; e && i <= c->claims.n; i++) {
-		const struct rg_svc *o = rg_svc_find(c, e->svc);
+	while (s->policy && s->policy->contested && rg_has(c, RG_F_LEDGER) && *at < c->n_svcs) {
+		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner))
-			return e;
-		e = o->state == RG_STARTED ? rg_claim_against(c, o, o->owner) : NULL;
+		if (rg_contest(s->policy, o->policy, identity))
+			return o;
 	}
 	return NULL;
 }
 
-bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e)
+static bool holds_elsewhere(const struct rg_svc *s, uint32_t nodeid, const char *identity, struct rg_entry *ret)
 {
-	return rg_lasting_claim(c, e);
+	uint32_t other = rg_ledger_first(s, RG_HOLDS, nodeid);
+
+	if (other)
+		*ret = rg_ledger_entry(s, other, identity);
+	return other != 0;
 }
 
-/* A program that may run on several nodes is claimed for one of them only. */
-void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+/*
+ * S1. A start acquires its entries in the step that asks this, and all members take the steps in one order. So of two starts of
+ * one resource the later one meets the entry of the earlier one, unless a stop, a fencing or force has released that.
+ */
+bool rg_ledger_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct rg_entry *ret)
 {
-	const char *why[RG_MAX_NODES] = { NULL };
+	const struct rg_entry *claim = rg_claim_against(c, s, nodeid);
+	char identity[RG_IDENTITY_MAX];
+	const struct rg_svc *o;
 
-	if (!c->claims.n || !s->policy || !rg_has(c, RG_F_ANSWERS))
-		return;
-	for (unsigned i = 0; i < c->n_nodes; i++) {
-		if (places[i].nodeid != s->owner && rg_claim_lasts(c, rg_claim_against(c, s, places[i].nodeid)))
-			why[i] = "its start there would wait for the stop of a resource";
+	if (claim) {
+		*ret = *claim;
+		return true;
 	}
-	(void)rg_place_avoid(c, s, places, RG_LESS_ABLE, why);
+	for (unsigned at = 0; (o = rg_next_sharer(c, s, &at, identity));)
+		if (holds_elsewhere(o, nodeid, identity, ret))
+			return true;
+	return rg_has(c, RG_F_LEDGER) && !s->owner && holds_elsewhere(s, nodeid, s->name, ret);
 }
 
-bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
+void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct clu_buf *ret)
 {
-	const struct rg_svc *o = s;
-
-	for (unsigned i = 0; i < c->claims.n; i++) {
-		const struct rg_entry *e = rg_claim_against(c, o, o->owner);
-
-		if (!e || rg_claim_lasts(c, e))
-			return false;
-		o = rg_svc_find(c, e->svc);
-		if (o == s || o->state != RG_STARTED)
-			return o == s;
-	}
-	return false;
+	clu_buf_printf(ret, "%s to be stopped on %s", e->identity, rg_cluster_node_name(c, e->nodeid));
+	if (strcmp(e->identity, e->svc) != 0)
+		clu_buf_printf(ret, ", where it %s a part of %s", e->certainty == RG_CLAIMED ? "was" : "is", e->svc);
+	if (rg_is_unlisted_disk(c->rm, rg_has(c, RG_F_LEDGER), e->identity))
+		clu_buf_str(ret, "; a new device of this service may be the same disk");
 }
 
 const char *rg_refusal(const struct rg_svc *s)
 {
 	return s->state == RG_STARTED ? rg_start_failure_at(s, s->owner) : NULL;
-}
-
-/* A start elsewhere would use the definition that was refused. */
-bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	return rg_refusal(s) || rg_frozen_dependent(c, s);
 }

@@ -1,61 +1,64 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Starts and placement by the ledger. Services that name one disk run on one node, and move only together. */
-#include <string.h>
-
+/* How long holders keep their entries in the ledger, and placement by that. Services that name one disk move only together. */
 #include "rg_rules_priv.h"
 
-/* The other services that name an exclusive resource of s. It begins with *at = 0, and ends with NULL. */
-static const struct rg_svc *next_sharer(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at,
-	char identity[RG_IDENTITY_MAX])
-{
-	while (s->policy && s->policy->contested && rg_has(c, RG_F_LEDGER) && *at < c->n_svcs) {
-		const struct rg_svc *o = c->svcs[(*at)++];
+/* ---- claims ---- */
 
-		if (rg_contest(s->policy, o->policy, identity))
-			return o;
+/* A start elsewhere would use the definition that was refused. */
+bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return rg_refusal(s) || rg_frozen_dependent(c, s);
+}
+
+/* A holder that runs on until it gets another resource keeps its own claims just as long. */
+const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e)
+{
+	for (unsigned i = 0; e && i <= c->claims.n; i++) {
+		const struct rg_svc *o = rg_svc_find(c, e->svc);
+
+		if (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner))
+			return e;
+		e = o->state == RG_STARTED ? rg_claim_against(c, o, o->owner) : NULL;
 	}
 	return NULL;
 }
 
-static bool holds_elsewhere(const struct rg_svc *s, uint32_t nodeid, const char *identity, struct rg_entry *ret)
+bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e)
 {
-	uint32_t other = rg_ledger_first(s, RG_HOLDS, nodeid);
-
-	if (other)
-		*ret = rg_ledger_entry(s, other, identity);
-	return other != 0;
+	return rg_lasting_claim(c, e);
 }
 
-/*
- * S1. A start acquires its entries in the step that asks this, and all members take the steps in one order. So of two starts of
- * one resource the later one meets the entry of the earlier one, unless a stop, a fencing or force has released that.
- */
-bool rg_ledger_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct rg_entry *ret)
+bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	const struct rg_entry *claim = rg_claim_against(c, s, nodeid);
-	char identity[RG_IDENTITY_MAX];
-	const struct rg_svc *o;
+	const struct rg_svc *o = s;
 
-	if (claim) {
-		*ret = *claim;
-		return true;
+	for (unsigned i = 0; i < c->claims.n; i++) {
+		const struct rg_entry *e = rg_claim_against(c, o, o->owner);
+
+		if (!e || rg_claim_lasts(c, e))
+			return false;
+		o = rg_svc_find(c, e->svc);
+		if (o == s || o->state != RG_STARTED)
+			return o == s;
 	}
-	for (unsigned at = 0; (o = next_sharer(c, s, &at, identity));)
-		if (holds_elsewhere(o, nodeid, identity, ret))
-			return true;
-	return rg_has(c, RG_F_LEDGER) && !s->owner && holds_elsewhere(s, nodeid, s->name, ret);
+	return false;
 }
 
-void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct clu_buf *ret)
+/* A program that may run on several nodes is claimed for one of them only. */
+void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
 {
-	clu_buf_printf(ret, "%s to be stopped on %s", e->identity, rg_cluster_node_name(c, e->nodeid));
-	if (strcmp(e->identity, e->svc) != 0)
-		clu_buf_printf(ret, ", where it %s a part of %s", e->certainty == RG_CLAIMED ? "was" : "is", e->svc);
-	if (rg_is_unlisted_disk(c->rm, c->group_version, e->identity))
-		clu_buf_str(ret, "; a new device of this service may be the same disk");
+	const char *why[RG_MAX_NODES] = { NULL };
+
+	if (!c->claims.n || !s->policy || !rg_has(c, RG_F_ANSWERS))
+		return;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		if (places[i].nodeid != s->owner && rg_claim_lasts(c, rg_claim_against(c, s, places[i].nodeid)))
+			why[i] = "its start there would wait for the stop of a resource";
+	}
+	(void)rg_place_avoid(c, s, places, RG_LESS_ABLE, why);
 }
 
-/* ---- placement ---- */
+/* ---- resources that two services name ---- */
 
 /* The rule that moves another service from the owner of o to that node moves o too. */
 static bool leaves_too(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid)
@@ -89,7 +92,7 @@ static const struct rg_svc *holder_against(const struct rg_cluster *c, const str
 	char identity[RG_IDENTITY_MAX];
 	const struct rg_svc *o;
 
-	for (unsigned at = 0; nodeid != s->owner && (o = next_sharer(c, s, &at, identity));)
+	for (unsigned at = 0; nodeid != s->owner && (o = rg_next_sharer(c, s, &at, identity));)
 		if (stays_elsewhere(c, o, s, nodeid, by_rule))
 			return o;
 	return NULL;
@@ -114,7 +117,7 @@ static bool strands_sharer(const struct rg_cluster *c, const struct rg_svc *s, u
 	char identity[RG_IDENTITY_MAX];
 	const struct rg_svc *o;
 
-	for (unsigned at = 0; nodeid != s->owner && (o = next_sharer(c, s, &at, identity));)
+	for (unsigned at = 0; nodeid != s->owner && (o = rg_next_sharer(c, s, &at, identity));)
 		if (rg_is_wanted(o) && !rg_could_run(c, o, nodeid))
 			return true;
 	return false;

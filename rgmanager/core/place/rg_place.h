@@ -123,7 +123,7 @@ bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a 
 
 bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
 
-/* The ledger (rg_holders.c) */
+/* The ledger (rg_claimed.c, rg_holders.c) */
 /* S1: does an entry keep the service from starting on the node? ret gets the first one. */
 bool rg_ledger_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct rg_entry *ret);
 void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct clu_buf *ret); /* what is waited for */
@@ -131,8 +131,6 @@ void rg_entry_text(const struct rg_cluster *c, const struct rg_entry *e, struct 
 bool rg_is_held_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 bool rg_moves_alone_in_vain(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 bool rg_waits_for_holder(const struct rg_cluster *c, const struct rg_svc *s); /* it gets a node when such a service stops */
-
-/* Claims (rg_claimed.c) */
 /* A service that is not started, and without which s cannot start; NULL: none. */
 const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct rg_svc *s);
 /* A claim on a resource of the service that keeps it from starting that on the node; NULL: none. */

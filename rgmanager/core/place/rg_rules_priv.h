@@ -29,9 +29,12 @@ bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct 
 bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
 
 /* rg_claimed.c */
-void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+/* The other services that name an exclusive resource of s. It begins with *at = 0, and ends with NULL. */
+const struct rg_svc *rg_next_sharer(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at,
+	char identity[RG_IDENTITY_MAX]);
 
 /* rg_holders.c */
+void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 void rg_place_by_holders(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 
 /* rg_colocate.c */

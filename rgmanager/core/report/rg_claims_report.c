@@ -48,7 +48,8 @@ static void add_frozen(struct rg *rg, const struct rg_svc *s, struct rg_entries 
 	for (unsigned k = 0; k < rg->cluster.claims.n && s->owner == rg->self && rg_is_left_alone(s); k++) {
 		const struct rg_entry *e = &rg->cluster.claims.list[k];
 
-		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) && !rg_names_identity(s->policy, RG_PROTO_MAX, e->identity, NULL))
+		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) &&
+			!rg_names_identity(s->policy, true, e->identity, NULL))
 			add(rg, own, e->identity, e->svc);
 	}
 }

@@ -211,7 +211,8 @@ static void say_kept(struct rg *rg)
 		struct rg_node *n = &rg->cluster.nodes[i];
 		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-		if (!n->present || !n->leaving || n->nodeid == rg->self || rg_peer(rg, n)->kept_said || !rg_left_by(rg, n->nodeid))
+		if (!n->present || !n->leaving || n->nodeid == rg->self || rg_peer(rg, n)->kept_said ||
+			!rg_left_by(rg, n->nodeid))
 			continue;
 		rg_peer(rg, n)->kept_said = true;
 		m.kind = RG_M_KEPT;

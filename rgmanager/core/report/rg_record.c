@@ -32,7 +32,6 @@ static int pack(const struct rg *rg, struct clu_buf *ret)
 		Hawser__RgServiceState one = HAWSER__RG_SERVICE_STATE__INIT, *list = &one;
 		Hawser__RgRecord all = HAWSER__RG_RECORD__INIT;
 		Hawser__RgUptime uptime;
-		void *room;
 
 		if (s->gone)
 			continue;
@@ -40,13 +39,10 @@ static int pack(const struct rg *rg, struct clu_buf *ret)
 		one.uptime = &uptime;
 		rg_record_uptime(rg, s, &uptime);
 		rg_moves_put(rg, s, &moves, &one);
-		/* Packed lists can be joined by appending them. */
 		all.saved_us = rg->wall_us;
 		all.services = &list;
 		all.n_services = 1;
-		room = clu_buf_grow(ret, hawser__rg_record__get_packed_size(&all));
-		if (room)
-			hawser__rg_record__pack(&all, room);
+		rg_pack(&all.base, ret);
 	}
 	free(moves.items);
 	free(moves.list);

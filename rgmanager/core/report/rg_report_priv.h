@@ -47,6 +47,6 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 
 /* rg_state_file.c */
 void rg_file_init(struct rg *rg, enum rg_file_id id, const char *path, const void *data, size_t len);
-void rg_file_set(struct rg *rg, enum rg_file_id id, const char *head, const struct clu_buf *body); /* an empty body creates none */
+void rg_file_set(struct rg *rg, enum rg_file_id id, const char *head, const struct clu_buf *body); /* empty: no new file */
 
 #endif

@@ -86,7 +86,8 @@ void rg_file_stored(struct rg *rg, const struct clu_stored *st)
 	f->retry_ms = rg->now_ms + f->pause_ms;
 	snprintf(why, sizeof(why), "cannot record %s: %s; repair the file system, it is tried again", kinds[id].subject,
 		strerror(-st->result));
-	clu_out_note(rg->out, CLU_ERR, kinds[id].event, f->path, "", "failed", why, "error=%d again_ms=%u", st->result, f->pause_ms);
+	clu_out_note(rg->out, CLU_ERR, kinds[id].event, f->path, "", "failed", why, "error=%d again_ms=%u", st->result,
+		f->pause_ms);
 }
 
 int rg_file_durable(const struct rg *rg, enum rg_file_id id)

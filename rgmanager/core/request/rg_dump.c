@@ -22,8 +22,10 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 	const struct rg_local *l = s->local;
 	const struct rg_ids left = rg_ledger_nodes(s, RG_UNATTENDED);
 
-	clu_buf_printf(b, "service %s state=%s owner=%u last_owner=%u restarts=%u flags=%u txn=%" PRIu64
-		" want=%d target=%u moving=%u home=%u armed=%d gone=%d verb=%d", s->name, rg_state_name(s->state), s->owner, s->last_owner,
+	clu_buf_printf(b,
+		"service %s state=%s owner=%u last_owner=%u restarts=%u flags=%u txn=%" PRIu64
+		" want=%d target=%u moving=%u home=%u armed=%d gone=%d verb=%d",
+		s->name, rg_state_name(s->state), s->owner, s->last_owner,
 		s->restarts, s->flags, s->txn, s->want, s->target, s->moving, rg_wire_home(s), s->armed, s->gone, s->req_verb);
 	dump_ids(b, "tried", &s->tried);
 	dump_ids(b, "init_wait", &s->init_wait);
@@ -41,8 +43,8 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 		clu_buf_printf(b, " lack=%u:\"%s\"", s->lacks[i].nodeid, s->lacks[i].why);
 	if (s->sync) {
 		clu_buf_printf(b, " epoch=%" PRIu64 " serial=%" PRIu64 " primary=%u floor=%" PRIu64 " confirmed=%d in_force=%d",
-			s->sync->record.epoch, s->sync->record.serial, s->sync->record.primary, s->sync->floor, s->sync->confirmed,
-			s->sync->in_force);
+			s->sync->record.epoch, s->sync->record.serial, s->sync->record.primary, s->sync->floor,
+			s->sync->confirmed, s->sync->in_force);
 		dump_ids(b, "in_sync", &s->sync->record.set);
 		dump_ids(b, "former", &s->sync->record.former);
 	}
@@ -75,9 +77,12 @@ void rg_dump(const void *core, struct clu_buf *ret)
 {
 	const struct rg *rg = core;
 
-	clu_buf_printf(ret, "self %u admitted=%d quorate=%d local_quorate=%d view=%" PRIu64 " locked=%d go=%d config=%" PRIu64
-		" ready_sent=%d fenced_heard=%d shutdown=%d\n", rg->self, rg->admitted, rg->cluster.quorate, rg->local_quorate,
-		rg->cluster.view_no, rg->cluster.locked, rg->cluster.go, rg->cluster.version, rg->ready_sent, rg->tracker.heard, rg->shutdown);
+	clu_buf_printf(ret,
+		"self %u admitted=%d quorate=%d local_quorate=%d view=%" PRIu64 " locked=%d go=%d config=%" PRIu64
+		" ready_sent=%d fenced_heard=%d shutdown=%d\n",
+		rg->self, rg->admitted, rg->cluster.quorate, rg->local_quorate,
+		rg->cluster.view_no, rg->cluster.locked, rg->cluster.go, rg->cluster.version, rg->ready_sent,
+		rg->tracker.heard, rg->shutdown);
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		const struct rg_node *n = &rg->cluster.nodes[i];
 
@@ -86,7 +91,8 @@ void rg_dump(const void *core, struct clu_buf *ret)
 			n->fence_seq);
 	}
 	if (rg->cluster.maintenance)
-		clu_buf_printf(ret, "maintenance %s survey=%" PRIu64 "\n", rg_maintenance_name(rg->cluster.maintenance), rg->cluster.survey);
+		clu_buf_printf(ret, "maintenance %s survey=%" PRIu64 "\n", rg_maintenance_name(rg->cluster.maintenance),
+			rg->cluster.survey);
 	clu_buf_printf(ret, "note durable=%d said=%d\n%s", rg_file_durable(rg, RG_FILE_LEFT), rg->ledger.said,
 		clu_buf_text(&rg->files[RG_FILE_LEFT].content));
 	dump_ledger(&rg->cluster, ret);
@@ -136,7 +142,8 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 
 		infos[i].local = infos[i].nodeid == rg->self;
 		infos[i].online = rg_ids_has(&rg->up, infos[i].nodeid) && !rg->corosync_gone;
-		infos[i].rgmanager = infos[i].online && (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
+		infos[i].rgmanager = infos[i].online &&
+				     (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
 		infos[i].drained = rg_is_drained(&rg->cluster, infos[i].nodeid);
 		infos[i].lost = node && node->lost;
 		list[i] = &infos[i];

@@ -301,7 +301,8 @@ static void a_new_device_still_waits_after_every_rgmanager_has_restarted(void **
 static void a_volume_overlaps_its_group_only(void **state)
 {
 	assert_true(clu_res_identities_overlap("lvm:vg", "lvm:vg/data") && clu_res_identities_overlap("lvm:vg/data", "lvm:vg"));
-	assert_false(clu_res_identities_overlap("lvm:vg/logs", "lvm:vg/data") || clu_res_identities_overlap("lvm:vg", "lvm:vg2/data"));
+	assert_false(clu_res_identities_overlap("lvm:vg/logs", "lvm:vg/data"));
+	assert_false(clu_res_identities_overlap("lvm:vg", "lvm:vg2/data"));
 	assert_false(clu_res_identities_overlap("fs:/dev/md", "fs:/dev/md/1"));
 }
 

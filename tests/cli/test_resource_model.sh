@@ -6,6 +6,8 @@
 export HAWSER_LIBEXEC_DIR=$tmp/libexec
 mkdir -p "$tmp/libexec/fence"
 cp -r "$src/agents/resource" "$tmp/libexec/resource"
+cp -r "$src/agents/resource/setup" "$tmp/libexec/resource-setup"
+cp hawser-mounts "$tmp/libexec/"
 cp agents/resource/ip "$tmp/libexec/resource/"
 install agents/resource/hawser/lvm "$tmp/libexec/resource/hawser/"
 

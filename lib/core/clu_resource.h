@@ -47,6 +47,7 @@ enum clu_res_trait {
 	CLU_RES_PROBES = 1 << 14, /* Hawser's agent answers a probe with "not running" only if a stop has nothing to do */
 	CLU_RES_IMPORTED = 1 << 15, /* a disk that nodes get by <import> */
 	CLU_RES_LOGICAL_UNIT = 1 << 16, /* of an iSCSI target */
+	CLU_RES_REFUSES_DEFAULTS = 1 << 17, /* its validate-all calls the agent's own defaults bad arguments; a start works */
 };
 
 /* What agents call by different names. */

@@ -104,7 +104,7 @@ static const struct clu_res_type ocf_agents[] = {
 	{ "Xen", CLU_RES_GUEST, CLU_RES_ONE_NODE, NAMED("vm"), NEEDS("xmfile"), .live = "shutdown_timeout shutdown_acpi monitor_scripts" },
 	{ "apache", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF), NEEDS("configfile"),
 		.live = "statusurl testregex client testurl testregex10 testconffile testname" },
-	{ "nginx", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF), NEEDS("configfile"),
+	{ "nginx", CLU_RES_SERVER, CLU_RES_BINDS | CLU_RES_REFUSES_DEFAULTS, NAMED(CLU_RES_OCF), NEEDS("configfile"),
 		.live = "status10url status10regex testclient test20url test20regex test20conffile test20name external_monitor30_cmd" },
 	{ "named", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF), .live = "monitor_request monitor_response monitor_ip" },
 	{ "slapd", CLU_RES_SERVER, CLU_RES_BINDS, DATA("openldap", "config"),

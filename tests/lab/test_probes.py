@@ -127,6 +127,13 @@ def test_a_probe_spares_the_stop_of_what_does_not_run(cluster):
     assert loaded and sh(n1, "systemctl show -p UnitsLoadTimestampMonotonic") == loaded
 
 
+def test_the_distributions_nginx_agent_joins_a_running_service(cluster):
+    n1 = cluster.lab.nodes[0]
+    assert put(n1, IP).code == 0
+    done = put(n1, IP + '<ocf name="web" type="nginx" configfile="/etc/nginx/nginx.conf"/>')
+    assert done.code == 0, done
+
+
 def test_maintenance_shows_what_runs_and_does_not_end_over_a_part(cluster):
     n1, n2 = cluster.lab.nodes
     sh(n1, "ccs_tool maintenance on")

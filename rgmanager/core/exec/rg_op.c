@@ -637,7 +637,9 @@ static void search_step_ended(struct rg_op *op, const struct rg_step *st, const 
 /* Any other failure says nothing about the definition: many agents do not know the action. */
 static void validation_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
 {
-	if (e->exit_code == RG_BAD_ARGUMENTS || e->exit_code == RG_NOT_INSTALLED || e->exit_code == RG_NOT_CONFIGURED) {
+	bool bad_arguments = e->exit_code == RG_BAD_ARGUMENTS && !(st->inst->type->traits & CLU_RES_REFUSES_DEFAULTS);
+
+	if (bad_arguments || e->exit_code == RG_NOT_INSTALLED || e->exit_code == RG_NOT_CONFIGURED) {
 		describe(op, st, e);
 		op->failed = true;
 	}

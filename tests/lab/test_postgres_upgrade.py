@@ -44,7 +44,7 @@ def upgrade_as_the_guide_says(one, other):
     sh(one, "clusvcadm -d db && clusvcadm -d replica:db -m n1 && clusvcadm -d replica:db -m n2")
     control = "pg_ctlcluster " + CLUSTER.replace("/", " ")
     sh(one, f"rm {DATA}/standby.signal && {control} start && {control} stop")
-    as_postgres(one, f"{NEXT}/bin/pg_upgrade -N -b {BIN} -d {os.path.dirname(CONFIG)} -D {folder}")
+    as_postgres(one, f"{NEXT}/bin/pg_upgrade -N -b {BIN} -B {NEXT}/bin -d {os.path.dirname(CONFIG)} -D {folder}")
     for node, words in (one, ["primary", other.name]), (other, ["standby", one.name]):
         node.run("hawser-postgres", "--cluster", version + "/next", *words, text="secret\n", timeout=SLOW, check=True)
     one.write("/run/new.conf", raise_version(one.read(CLUSTER_CONF)).replace(CONFIG, folder + "/postgresql.conf"))

@@ -106,6 +106,16 @@ static bool observe(struct pga *a, struct pga_primary *ret)
 	return !pga_has_flag(a, "hung") && pga_connect(a, &s, ANSWER_S) && pga_observe_primary(&s, ret);
 }
 
+/* Clients are waiting, so the script is asked only in doubt. */
+static bool is_fit(struct pga *a, const struct pga_process *server)
+{
+	struct stat own, named;
+
+	return (pga_process_shows(server->pid, "hawser.replicated=on") && stat(TEXT("/proc/%d/cwd", server->pid), &own) == 0 &&
+		       stat(a->data, &named) == 0 && own.st_dev == named.st_dev && own.st_ino == named.st_ino) ||
+	       pga_script(a, "server-fit");
+}
+
 static bool end_writes(struct pga *a)
 {
 	struct pga_process server;
@@ -113,7 +123,7 @@ static bool end_writes(struct pga *a)
 	uint64_t last;
 	bool known;
 
-	if (!pga_exists(a->state) || !pga_postmaster(a, &server) || !pga_script(a, "server-fit"))
+	if (!pga_exists(a->state) || !pga_postmaster(a, &server) || !is_fit(a, &server))
 		return pga_script(a, "server-stop");
 	known = observe(a, &seen);
 	if (!known && (pga_has_flag(a, "hung") || !pga_check_alive(a, HANG_S)))

@@ -92,17 +92,14 @@ static bool await_release(struct pga_session *s)
 	       pga_fail(s->agent, "commits still wait, since the checkpointer has not read the new setting: check the disk's load");
 }
 
-/* A rule in pg_hba.conf may lock the agent out. Commits must not wait for a lost standby because of that. */
-static bool connect_or_signal(struct pga *a, struct pga_session *s)
+/* Commits may be waiting for a lost standby. A session takes time, and pg_hba.conf may refuse it. */
+static void signal_standbys(struct pga *a)
 {
 	PGA_BUF(awaited);
 
-	if (pga_connect(a, s, SYNC_S))
-		return true;
 	pga_awaited_names(&a->policy, &awaited);
 	if (!awaited.error && a->names_are_valid)
-		(void)pga_conf_signal(a, clu_buf_text(&awaited)); /* the action fails either way, and is repeated */
-	return false;
+		(void)pga_conf_signal(a, clu_buf_text(&awaited)); /* set_standbys() repeats it, and reads it back */
 }
 
 bool pga_sync(struct pga *a)
@@ -111,7 +108,8 @@ bool pga_sync(struct pga *a)
 
 	if (pga_in_data(a, "standby.signal"))
 		return pga_fail(a, "the server is no primary");
-	if (!connect_or_signal(a, &s) || !set_standbys(&s))
+	signal_standbys(a);
+	if (!pga_connect(a, &s, SYNC_S) || !set_standbys(&s))
 		return pga_fail(a, "the synchronous standbys cannot be set: %s", a->why);
 	if (!a->policy.standbys.n)
 		return a->policy.mode == PGA_STRICT || await_release(&s);

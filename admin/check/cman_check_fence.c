@@ -49,6 +49,14 @@ static void ask_more(struct asking *a)
 		qb_loop_stop(a->loop);
 }
 
+/* Warnings may come before it. */
+static const char *last_line(const char *text)
+{
+	for (const char *end; (end = strchr(text, '\n')) && end[1];)
+		text = end + 1;
+	return text;
+}
+
 static void on_end(void *ctx, const struct clu_child_end *e)
 {
 	struct asking *a = ctx;
@@ -58,7 +66,7 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 	if (!e->start_error && !e->exit_code && !e->timed_out) {
 		a->good++;
 	} else {
-		const char *why = e->timed_out ? "its devices do not answer" : e->tail;
+		const char *why = e->timed_out ? "its devices do not answer" : last_line(e->tail);
 
 		cman_check_add(a->ret, PART, CMAN_FAULT, NULL, "%s could not be fenced from here: %.*s", name,
 			(int)strcspn(why, "\n"), why);

@@ -34,6 +34,7 @@ struct fence_node {
 	const char *node;
 	unsigned verbose;
 	bool brief;
+	char failure[256]; /* with brief: the reason of the first device that has failed */
 	bool tell; /* fenced */
 	long wait_s; /* for quorum */
 	bool force; /* unfence without it; fence out of turn */
@@ -61,7 +62,7 @@ static void say_args(const struct fence_step *s)
 	fputc('\n', stderr);
 }
 
-static void say(const struct fence_node *f, unsigned method, const struct fence_step *s, enum fence_error e)
+static void say(struct fence_node *f, unsigned method, const struct fence_step *s, enum fence_error e)
 {
 	bool ok = e == FE_AGENT_SUCCESS || e == FE_STATUS_ON || e == FE_STATUS_OFF;
 	bool loud = f->verbose || (f->kind == FENCE_PLAN_STATUS && e == FE_STATUS_ERROR);
@@ -70,8 +71,8 @@ static void say(const struct fence_node *f, unsigned method, const struct fence_
 		"%s %s dev %u.%u agent %s result: %s", f->word, f->node, method, s ? s->number : 0,
 		s && s->agent ? s->agent : "none", fence_error_text(e));
 	if (f->brief) {
-		if (!ok)
-			fprintf(stderr, "%s\n", s ? f->local.reason : fence_error_text(e));
+		if (!ok && !*f->failure)
+			snprintf(f->failure, sizeof(f->failure), "%.255s", s ? f->local.reason : fence_error_text(e));
 		return;
 	}
 	if (loud)
@@ -310,7 +311,10 @@ static void verdict(const struct fence_node *f, int priority, const char *fmt, .
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	fprintf(stderr, "%s %s %s\n", f->word, f->node, text);
+	if (*f->failure)
+		fprintf(stderr, "%s\n", f->failure);
+	else
+		fprintf(stderr, "%s %s %s\n", f->word, f->node, text);
 	syslog(priority, "%s %s %s", f->word, f->node, text);
 }
 
@@ -404,7 +408,7 @@ static void usage(void)
 	       "  -S, --status       ask all devices for the power state\n"
 	       "  -m, --method N     only the N-th method, from 1\n"
 	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
-	       "      --brief        -S: of a device that fails, print only its reason\n"
+	       "      --brief        -S: if a device fails, the last line is its reason\n"
 	       "  -e, --external N   0: do not tell the fence domain (1)\n"
 	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
 	       "      --force        in a pair: fence out of turn; -U: unfence without quorum\n"

@@ -20,6 +20,7 @@ import { moveTime, moveTitle } from "./moves.js";
 
 // Each node notes an event by its own clock.
 const SAME_EVENT_S = 3;
+const SAME_START_S = 30;
 /** @type {Record<string, [Tone, string]>} */
 const FENCING = {
   victim: ["bad", "NODE must be fenced"], failed: ["bad", "The fencing of NODE failed"], fenced: ["warn", "NODE was fenced"],
@@ -58,6 +59,8 @@ function fenceEntries(row, i, rows) {
   const event = joins ? "joined" : row.event;
   if (isUnseen(row) && !["fenced", "failed", "fell back"].includes(next?.event || "")) return [];
   if (row.event === "returned" && before && isUnseen(before)) return [];
+  // Nodes that start together each create a fence domain, and join again when those merge.
+  if (joins && before?.event === "joined" && t - before.t < SAME_START_S) return [];
   const shown = isUnseen(row) && "unseen" || joins && before && !isUnseen(before) && "back" || event;
   const [tone, title] = FENCING[shown] || ["warn", `NODE: ${event}`];
   return [{ time: t, kind: "fencing", key: `${node} ${event}`, tone, title: title.replace("NODE", node), cause: why }];

@@ -120,7 +120,8 @@ def test_the_timeline_has_a_return_and_nothing_that_did_not_happen(page):
     answers = [{"node": "n1", "data": {"fencing": [row(10, "n2", "fenced"), row(40, "n2", "joined")], "moves": [
                    move("service:db", "n1", ("lost", 0), ("started", 1300)),
                    move("replica:db@2", "n2", ("lost", 0), ("started", 34000))]}},
-               {"node": "n2", "data": {"fencing": [row(38, "n1", "victim", "startup"), row(39, "n1", "returned")],
+               {"node": "n2", "data": {"fencing": [row(38, "n2", "joined"), row(38, "n1", "victim", "startup"),
+                                                   row(39, "n1", "returned"), row(41, "n2", "returned")],
                                        "moves": [move("service:web", "", ("lost", 0))]}}]
     entries = page.driver.execute_async_script(
         "import('/timeline.js').then((m) => arguments[1](m.entriesOf(arguments[0], [], [])))", answers)

@@ -7,7 +7,7 @@ import subprocess
 import time
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, lab_qnetd, lab_witness, wait_for
+from hawserlab import LabError, lab_cluster, lab_conf, lab_qnetd, lab_witness, wait_for
 from hawserlab.lab_history import first, notes_of
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
@@ -17,6 +17,7 @@ RM = lab_conf.script_service("w", "/etc/cluster/witness-w")
 PAIR = '<cman two_node="1" expected_votes="1"/>'
 RECORD = "/var/lib/hawser/fenced.announce"
 ANNOUNCE = lab_cluster.STAGE + "/libexec/hawser/fenced_announce"
+PATIENCE_S = 6  # token and consensus, less the time for which an idle ring holds the token
 FOR_EVER = 600000  # as the consensus time: only an early ring ends the wait within a test
 
 
@@ -117,24 +118,43 @@ def stall_during_early_ring(cluster, dice):
     n2.kill("corosync")
     wait_for(lambda: n1.log("fenced.log").count("new=prepared") > known, "the proposal", every=0.002)
     time.sleep(dice.uniform(0, 0.15))
-    stall(dice.choice([n1, n3]), dice.uniform(4, 5))
+    stalled = dice.choice([n1, n3])
+    stall(stalled, dice.uniform(3.7, 4.3))
     wait_fenced(n1, n2, since)
-    cluster.recover(timeout=90)
+    return stalled
+
+
+def wait_ring(cluster):
+    """A join is answered when it has gone round the ring. A victim stays off if its fencer has stalled."""
+    def whole():
+        for node in cluster.lab.nodes:
+            if not node.bmc_says_on():
+                node.power_on()
+        try:
+            return all(n.run("fence_tool", "join", "-w", "20", timeout=30).code == 0 for n in cluster.lab.nodes)
+        except LabError:  # a node is being fenced, or boots
+            return False
+    wait_for(whole, "the ring", timeout=120, every=1)
+    cluster.wait_members()
 
 
 @LONG
-def test_a_hundred_stalls_under_load_fence_nobody():
+def test_a_hundred_stalls_under_load_keep_all_their_time():
+    """knet needs up to 2 s to use a link again, so corosync's own timeouts end some stalls of less than 5 s."""
     dice = random.Random(os.environ.get("HAWSER_SEED", "1"))
     with running(3) as cluster, subprocess.Popen(["sh", "-c", "while :; do :; done"]) as load:
         try:
             for number in range(100):
-                since, kills = time.time(), number % 10 == 0
-                if kills:
-                    stall_during_early_ring(cluster, dice)
+                since, node = time.time(), dice.choice(cluster.lab.nodes)
+                if number % 10:
+                    stall(node, dice.uniform(0.2, 5))
                 else:
-                    stall(dice.choice(cluster.lab.nodes), dice.uniform(0.2, 5))
-                time.sleep(1)
-                cluster.wait_members()
-                assert [n.name for n in cluster.lab.nodes if n.bmc.offs(since)] == kills * ["n2"], "stall %d" % number
+                    node = stall_during_early_ring(cluster, dice)
+                wait_ring(cluster)
+                notes = notes_of(cluster.lab.nodes, "fenced")
+                lost = first(notes, since, ev="fdom.victim", obj=node.name, reason="node")
+                print("stall", number, "of", node.name, "lost after %.1f s" % (lost.t - since) if lost else "survived")
+                assert not first(notes, since, ev="fdom.early", obj=node.name)
+                assert not lost or lost.t - since > PATIENCE_S
         finally:
             load.kill()

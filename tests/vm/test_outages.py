@@ -10,13 +10,17 @@ from hawservm.vm_site import Site
 pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                                 reason="release tier: HAWSER_VM_ROUNDS=1 (minutes)")
 
+# As the guide has it: fenced does the startup fencing.
+DLM = vm_light.KERNEL_DLM.split("until", maxsplit=1)[0].replace("fence_all", "enable_startup_fencing=0\nfence_all")
 # A record is acknowledged on the host when it is on the disk. All nodes append to one file.
-WRITE = vm_light.KERNEL_DLM.split("until", maxsplit=1)[0] + """
+# They lock it, since GFS2 lets simultaneous appends of two nodes overwrite each other.
+WRITE = DLM + """
 modprobe gfs2 && mkdir /run/data || exit 3
 until mount -t gfs2 -o noatime /dev/vda /run/data; do sleep 2; done
 read boot </proc/sys/kernel/random/boot_id
 until [ -e /run/enough ]; do
-    echo $boot.$((i += 1)) >>/run/data/records && sync /run/data/records && echo $boot.$i >>%s || exit 4
+    { flock 1 && echo $boot.$((i += 1)); } >>/run/data/records || exit 4
+    sync /run/data/records && echo $boot.$i >>%s || exit 4
     sleep 1
 done
 """

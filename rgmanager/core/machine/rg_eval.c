@@ -358,11 +358,24 @@ static void move_back_when_answered(struct rg *rg, struct rg_svc *s, uint32_t no
 		rg_ids_add(&s->late, nodeid);
 }
 
+/* Ratings tell only the best node from the rest. After a failed start, the service may be behind the second best too. */
+static bool is_next_best(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_domain *d = s->policy ? rg_rm_domain(c->rm, s->policy->domain) : NULL;
+	struct clu_buf unused = CLU_BUF_INIT;
+	bool is = d && !d->nofailback && rg_has(c, RG_F_ANSWERS) && rg_start_failure_at(s, rg_better_node(c, s, NULL)) &&
+		  rg_better_explain(c->rm, s->policy, nodeid, s->owner, &unused);
+
+	clu_buf_free(&unused);
+	return is;
+}
+
 /* Moves it to the node if that is a better place than its owner. */
 static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 {
 	enum rg_why_not why, why_owner;
 	struct clu_buf text = CLU_BUF_INIT;
+	bool better;
 
 	rg_route_allow_all(s);
 	/* It leaves in any case, for the best of all nodes. */
@@ -373,7 +386,8 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 		clu_buf_free(&text);
 		return;
 	}
-	if (rg_rate(&rg->cluster, s, nodeid, &why) <= rg_rate(&rg->cluster, s, s->owner, &why_owner) || why != RG_FITS) {
+	better = rg_rate(&rg->cluster, s, nodeid, &why) > rg_rate(&rg->cluster, s, s->owner, &why_owner);
+	if (why != RG_FITS || !(better || (s->n_start_failures && is_next_best(&rg->cluster, s, nodeid)))) {
 		defer_failback(&rg->cluster, s, nodeid);
 		stays(rg, s, nodeid);
 		return;

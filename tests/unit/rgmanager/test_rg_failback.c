@@ -73,9 +73,23 @@ static void a_window_may_span_midnight(void **state)
 	w_free(w);
 }
 
+static void it_takes_the_second_best_node_after_a_failure_on_the_best(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_fail(w, "1 start script:web");
+	w_up(w, 1);
+	w_up(w, 3);
+	w_expect(w, WEB, RG_STARTED, 3);
+	w_up(w, 2);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(it_takes_the_second_best_node_after_a_failure_on_the_best),
 		cmocka_unit_test(on_request),
 		cmocka_unit_test(only_inside_the_window),
 		cmocka_unit_test(a_failed_start_is_not_repeated_in_the_same_window),

@@ -234,10 +234,10 @@ bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct 
 		return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && rg_other_users(rg, i);
 	for (unsigned k = is_one_thing(i, i) ? rg->cluster.n_svcs : 0; k--;) {
 		const struct rg_svc *o = rg->cluster.svcs[k];
-		struct rg_inst *tree = o != own && rg_may_hold_tree(o->local) ? o->local->tree : NULL;
+		struct rg_inst *tree = o != own && (rg_may_hold_tree(o->local) || may_hold(o, i)) ? o->local->tree : NULL;
 
 		for (struct rg_inst *other = tree; other; other = rg_inst_walk(tree, other))
-			if (is_one_thing(i, other) && still_needs(o, other))
+			if (is_one_thing(i, other) && (still_needs(o, other) || may_hold(o, i)))
 				return true;
 	}
 	return false;

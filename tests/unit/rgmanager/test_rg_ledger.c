@@ -150,6 +150,18 @@ static void a_shared_resource_stops_with_the_last_service(void **state)
 	w_free(w);
 }
 
+static void a_new_daemon_spares_what_a_frozen_service_shares(void **state)
+{
+	struct world *w = running(CONF("1", SVC("a", "", USES("a")) SVC("b", "", USES("b"))), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "disable", A, 0), RG_ESUCCESS);
+	assert_int_equal(ask(w, "freeze", B, 0), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_false(w_logged(w, "n1 stop lvm") || w_logged(w, "n1 stop systemd"));
+	w_free(w);
+}
+
 static void a_shared_volume_stays_under_a_service_that_cannot_stop(void **state)
 {
 	struct world *w = running(CONF("1", SVC("a", "", USES("a")) SVC("b", "", USES("b"))), RG_PROTO_MAX);
@@ -267,6 +279,7 @@ int main(void)
 		cmocka_unit_test(services_of_one_disk_take_a_node_that_suits_both),
 		cmocka_unit_test(a_failed_stop_holds_the_disk_until_the_fencing),
 		cmocka_unit_test(a_shared_resource_stops_with_the_last_service),
+		cmocka_unit_test(a_new_daemon_spares_what_a_frozen_service_shares),
 		cmocka_unit_test(a_shared_volume_stays_under_a_service_that_cannot_stop),
 		cmocka_unit_test(an_upgrade_acquires_what_runs),
 		cmocka_unit_test(a_new_group_with_another_file_knows_who_holds_the_disk),

@@ -23,6 +23,20 @@ static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 	       (o->state == RG_STARTING && o->owner == rg->self && l->active && !l->stop_failed);
 }
 
+/* At a shutdown there may be no next primary. A soft dependent may need one for its own stop, to unmount an import. */
+static const struct rg_svc *stopping_client(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	for (unsigned i = 0; rg->shutdown && s->sync && s->state == RG_STOPPING && i < c->n_svcs; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (o->local->op.kind == RG_OP_STOP && rg_relies_on(c, o, s) && !rg_relies_on(c, s, o))
+			return o;
+	}
+	return NULL;
+}
+
 /* Without quorum nothing waits for another node. Nor does a stop that the group has not asked for. */
 const struct rg_svc *rg_stop_waits_for(const struct rg *rg, const struct rg_svc *s)
 {
@@ -32,7 +46,7 @@ const struct rg_svc *rg_stop_waits_for(const struct rg *rg, const struct rg_svc 
 	for (unsigned at = 0; s->local->op.kind == RG_OP_STOP && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
 		if (is_about_to_stop(rg, o) || (in_group && rg_stops_first_elsewhere(&rg->cluster, o, s)))
 			return o;
-	return NULL;
+	return in_group && s->local->op.kind == RG_OP_STOP ? stopping_client(rg, s) : NULL;
 }
 
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_gone)

@@ -21,6 +21,8 @@ unsigned rg_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg
 unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why);
 bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s);
+/* Does the start of s need other, directly or through others? */
+bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other);
 const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s); /* the first one; NULL: none */
 bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s); /* its next start goes to s->target */
 uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s); /* that one, or the best; 0: none */

@@ -45,8 +45,6 @@ bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, str
 bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* rg_depend.c */
-/* Does the start of s need other, directly or through others? */
-bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other);
 /* The active services that need the instance s on its node. */
 const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 /* The instance that the service runs on is being stopped. That stops even a frozen service. */

@@ -27,7 +27,6 @@
 enum { OCF_SUCCESS, OCF_ERR_GENERIC, OCF_ERR_ARGS, OCF_ERR_UNIMPLEMENTED, OCF_ERR_PERM, OCF_ERR_INSTALLED, OCF_NOT_RUNNING = 7 };
 
 #define REPEATS 2		/* further announcements, a second apart: the first one may have been lost */
-#define EARLY_PROBE_MS 12	/* as in lvsd: hosts answer ARP in well under a millisecond */
 #define SELF_TEST_MS 1000
 
 static char why[400];
@@ -142,33 +141,20 @@ static int announce(const struct ip_params *p, const struct hwip_link *link)
 	return r;
 }
 
-/* A holder that answers late still fails the start. If the removal fails, the stop that follows reports it. */
-static int finish_probe(struct hwip *h, const struct hwip_kept *k, unsigned wait_ms)
-{
-	int r = hwip_probe(&k->addr, &k->link, wait_ms, why, sizeof(why));
-
-	if (r < 0)
-		(void)hwip_del(h, &k->addr, k->link.ifindex, NULL, 0);
-	return r;
-}
-
-/* before_ms: the part of duplicate_wait that precedes the addition. */
-static int add(struct hwip *h, const struct ip_params *p, unsigned before_ms)
+static int add(struct hwip *h, const struct ip_params *p)
 {
 	struct hwip_choice choice = { .only = p->only, .need_carrier = p->monitor_link };
 	struct hwip_kept k = { .addr = p->address, .deprecated = true };
 	int r = hwip_choose(h, &p->address, &choice, &k.link, &k.addr.prefix, why, sizeof(why));
 
 	if (r == 0)
-		r = hwip_probe(&k.addr, &k.link, before_ms, why, sizeof(why));
+		r = hwip_probe(&k.addr, &k.link, p->duplicate_wait_ms, why, sizeof(why));
 	if (r == 0)
 		r = hwip_kept_put(h, &k, why, sizeof(why));
 	if (r == 0) {
 		record(p);
 		r = announce(p, &k.link);
 	}
-	if (r == 0)
-		r = finish_probe(h, &k, p->duplicate_wait_ms - before_ms);
 	if (r == 0 && !p->disable_rdisc)
 		nudge_rdisc();
 	return r;
@@ -180,7 +166,7 @@ static int do_start(struct hwip *h, const struct ip_params *p)
 	int r = here_already(h, p, &link);
 
 	if (r == -EADDRNOTAVAIL)
-		r = add(h, p, p->duplicate_wait_ms == HWIP_PROBE_MS ? EARLY_PROBE_MS : p->duplicate_wait_ms);
+		r = add(h, p);
 	return r == 0 ? OCF_SUCCESS : complain(ocf_code(r));
 }
 
@@ -269,7 +255,7 @@ static int restore(struct hwip *h, const struct ip_params *p)
 	int r = here_already(h, p, &link);
 
 	if (r == -EADDRNOTAVAIL)
-		return add(h, p, p->duplicate_wait_ms);
+		return add(h, p);
 	if (r == 0)
 		r = self_test(&p->address);
 	return r == 0 ? announce(p, &link) : r;

@@ -71,7 +71,8 @@ def test_a_core_knows_only_cores():
         return room.replace("rgmanager/compat", "rgmanager/core").split("/")[:2]
 
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
-             if ("/core" in own or "core" in home(own)) and room not in ("lib/core", "proto") and home(room) != home(own)]
+             if ("/core" in own or "core" in home(own)) and room not in ("lib/core", "proto")
+             and home(room) != home(own)]
     assert not wrong, "a core may use lib/core, proto and its own folder:\n" + "\n".join(wrong)
 
 

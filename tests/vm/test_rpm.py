@@ -85,4 +85,5 @@ def test_a_failover_from_the_payload(rpms, tmp_path):
               "cp usr/libexec/hawser/diverted/* usr/sbin\n"
               "mount -t overlay -o lowerdir=$PWD/usr:/usr payload /usr\n"
               'HAWSER_STAGE=/usr pytest-3 -q -p no:cacheprovider "$2"/tests/lab/test_failover.py::test_owner_crashes')
-    assert "1 passed" in vm_kernel.command(["unshare", "--mount", "sh", "-ec", script, "sh", rpms, vm_packages.TOP], tmp_path)
+    said = vm_kernel.command(["unshare", "--mount", "sh", "-ec", script, "sh", rpms, vm_packages.TOP], tmp_path)
+    assert "1 passed" in said

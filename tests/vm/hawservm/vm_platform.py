@@ -36,7 +36,7 @@ def _link_host_files(target: str, *patterns: str) -> None:
 
 
 def conda(name: str, packages: Sequence[str]) -> Toolchain:
-    """Compiler, glibc, kernel headers and libxml2 are conda-forge's, at run time too. Other libraries are the host's."""
+    """Compiler, glibc, kernel headers and libxml2 are conda-forge's, at run time too. The rest is the host's."""
     if not shutil.which("micromamba"):
         raise vm_kernel.Missing("micromamba is not installed, so conda-forge's toolchains cannot be fetched")
     with vm_kernel.cached("toolchain-" + name) as home:
@@ -68,8 +68,10 @@ def arm64() -> Toolchain:
         for name in ("etc", "var", "bin", "sbin", "usr/bin", "usr/sbin", "tmp", "run", "dev"):
             shutil.rmtree(home + "/" + name, ignore_errors=True)
     return Toolchain(["--host=aarch64-linux-gnu", "--build=" + MULTIARCH, "CC=aarch64-linux-gnu-gcc --sysroot=" + home,
-                      "PKG_CONFIG_SYSROOT_DIR=" + home, f"PKG_CONFIG_LIBDIR={folder}/pkgconfig:{home}/usr/share/pkgconfig"],
-                     ["env", "QEMU_LD_PREFIX=" + home, "unshare", "--map-root-user", "--mount", "sh", "-c", WITH_QEMU, "sh"])
+                      "PKG_CONFIG_SYSROOT_DIR=" + home,
+                      f"PKG_CONFIG_LIBDIR={folder}/pkgconfig:{home}/usr/share/pkgconfig"],
+                     ["env", "QEMU_LD_PREFIX=" + home,
+                      "unshare", "--map-root-user", "--mount", "sh", "-c", WITH_QEMU, "sh"])
 
 
 def configure(folder: str, *options: str) -> None:
@@ -77,5 +79,5 @@ def configure(folder: str, *options: str) -> None:
 
 
 def make(folder: str, *arguments: str, runner: Sequence[str] = ()) -> str:
-    return vm_kernel.command([*runner, "env", "_G_HAVE_XSI_OPS=yes", "make", "-sk", "-j%d" % (os.cpu_count() or 1), *arguments],
-                             folder, 5400)
+    return vm_kernel.command([*runner, "env", "_G_HAVE_XSI_OPS=yes", "make", "-sk", "-j%d" % (os.cpu_count() or 1),
+                              *arguments], folder, 5400)

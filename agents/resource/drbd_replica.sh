@@ -165,10 +165,10 @@ replica_position()
 {
 	read_unsafe
 	read_state
+	has_data || rm -f "$run/disk"
 	[ -n "$role" ] && ! among "$disk" 'Attaching Negotiating' || fail "$OCF_ERR_GENERIC" "$resource is not up"
 	[ -z "$frozen" ] || [ -n "$standbys" ] || fail "$OCF_ERR_GENERIC" "writes to $resource are suspended, and are resumed now"
 	[ "$peer_disk" != UpToDate ] || : >"$run/met"
-	has_data || rm -f "$run/disk"
 	if is_partial; then
 		printf 'copy: - 0\nrestored: yes\n'
 		echo "warning: $resource is only partly synchronised: bring its peer back; --accept-loss would serve a damaged file system"

@@ -258,7 +258,9 @@ expect 0 "" OCF_RESKEY_RGMANAGER_accept_loss=1 "$@" promote
 # Another disk counts once it follows a primary.
 echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
 expect 0 "" "$@" position && prints ! restored
-rm "$tmp/copy/drbd-replica-r0/disk"
+: >"$tmp/kernel"
+expect 1 "is not up" "$@" position
+echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
 expect 0 "" uuid=00000000000000B2 "$@" position && prints "restored: yes"
 expect 0 "" "$@" follow
 expect 0 "" "$@" position && prints ! restored

@@ -3,15 +3,19 @@
 #include "config.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "ccs_tool.h"
 #include "ccs_tool_ocf.h"
 #include "clu_store.h"
 #include "hawser_cluster.h"
 #include "hawser_dialog.h"
+#include "task_host.h"
+#include "task_secret.h"
 
 /* The validator gets the user's own lines. So a missing number goes into the text, not into the tree. */
 static void add_number(struct clu_buf *text)
@@ -83,16 +87,30 @@ static bool probe(const struct hawser_cluster *c, const xmlNode *wanted)
 	return good;
 }
 
+/* The history's note identifies the file by its machine and path, since many files have one name. */
+static const char *history_note(const char *file)
+{
+	char path[PATH_MAX], digest[TASK_SECRET_SIZE];
+	const char *place;
+
+	if (!strcmp(file, "-"))
+		return "hawser apply -";
+	place = task_format("%s:%s", task_hostname(), realpath(file, path) ? path : file);
+	return task_format("hawser apply %.21s %.8s", basename(file), task_digest(place, strlen(place), digest) ? digest : place);
+}
+
 static enum hawser_exit change(const struct hawser_args *a, const struct hawser_cluster *c, const xmlNode *wanted)
 {
 	const char *file = a->operands[0], *base = task_string(a->options, "base");
-	const char *note = task_format("hawser apply %.30s", basename(file));
+	const char *note = history_note(file);
 	const struct clu_conf *next = hawser_next_version(c, task_document(wanted));
 	const bool forced = task_flag(a->options, "force");
 
 	if (!next || ccs_tool_check_base(clu_conf_version(c->conf), strtoull(base, NULL, 10)) < 0 ||
 		ccs_tool_rehearse(c->conf, next, file, forced) < 0)
 		return HAWSER_FAILED;
+	if (!*base && !forced && geteuid())
+		return hawser_fail("nothing was changed: only root can tell whether the file undoes other updates; use sudo, or --base");
 	if (!*base && !forced && ccs_tool_undoes_others(c->conf, next, file, note))
 		return hawser_fail("nothing was changed; take those updates into the file, or undo them with --base %s",
 			task_attr(c->root, "config_version"));

@@ -46,7 +46,7 @@ const char *setup_obstacle(void)
 				   "Start hawser.target, or remove %s.",
 			clu_path(CLU_PATH_CONF));
 	if (task_unit_runs("pacemaker") || task_unit_is_enabled("pacemaker"))
-		return "Pacemaker manages this machine. \"hawser takeover\" moves its services to Hawser.";
+		return "Pacemaker manages this machine. Take it out of that cluster first.";
 	if (has_own_corosync() && corosync_has_peers())
 		return "This machine is a node of the cluster in /etc/corosync/corosync.conf. Take it out of that one first.";
 	return NULL;

@@ -127,6 +127,16 @@ def test_apply_is_idempotent_and_keeps_the_edit_of_another(lab):
     hawser(n1, "apply - " + remedy, 0, edited)
 
 
+def test_apply_tells_two_files_of_one_name_apart(lab):
+    n1 = lab.nodes[0]
+    before = n1.read(CLUSTER_CONF)
+    n1.write("/etc/first/shop.conf", before.replace('post_join_delay="60"', 'post_join_delay="62"'))
+    n1.write("/etc/second/shop.conf", before.replace('max_restarts="2"', 'max_restarts="3"'))
+    hawser(n1, "apply --yes /etc/first/shop.conf")
+    assert "--base" in hawser(n1, "apply --yes /etc/second/shop.conf", 1)
+    assert 'post_join_delay="62"' in n1.read(CLUSTER_CONF)
+
+
 @RELEASE
 def test_apply_of_a_service_that_does_not_start_fails_on_each_try(lab):
     n1, before = lab.nodes[0], lab.nodes[0].read(CLUSTER_CONF)

@@ -9,10 +9,11 @@ from hawserlab.lab_cluster import STAGE
 from hawservm import Root
 
 SELINUX = STAGE + "/share/hawser/selinux"
-# Debian's policy confines the old suite too, but lacks the types that RHEL's has for cluster managers.
-TYPES_OF_RHEL = "(type cluster_t)" + "".join(
-    "(type {0})(roletype object_r {0})(typeattributeset file_type ({0}))".format("cluster_%s_t" % name)
-    for name in ("exec", "tmpfs", "var_run"))
+# Debian's policy lacks RHEL's types for cluster managers, and its label for the old suite's fenced.
+TYPES_OF_RHEL = "(type cluster_t)(type dlm_controld_t)" + "".join(
+    "(type {0})(roletype object_r {0})(typeattributeset file_type ({0}))".format(name + "_t")
+    for name in "fenced_exec cluster_exec cluster_conf cluster_tmpfs cluster_var_lib cluster_var_run".split())
+OLD_LABEL = '(filecon "/usr/sbin/fenced" file (system_u object_r fenced_exec_t ((s0) (s0))))'
 DENIAL = "type=AVC msg=audit(%d.123:45): avc:  denied  { write } for  pid=9 comm=%s scontext=system_u:system_r:%s:s0"
 
 
@@ -56,8 +57,7 @@ def test_labels_override_those_of_the_old_suite(host):
 
     host.sh("apt-get update && apt-get -y install --no-install-recommends selinux-policy-default "
             "policycoreutils-python-utils", 900, online=True)
-    host.sh("echo '%s' >/root/rhel.cil && semodule -i /root/rhel.cil /usr/share/selinux/default/{rhcs,ccs}.pp.bz2"
-            % TYPES_OF_RHEL, 900)
+    host.sh("echo '%s' >/root/rhel.cil && semodule -i /root/rhel.cil" % (TYPES_OF_RHEL + OLD_LABEL), 900)
     host.sh("sed -i 's|%s/sbin|/usr/sbin|' %s/hawser-selinux" % (STAGE, SELINUX))
     before = types()
     assert before[0] == "fenced_exec_t"

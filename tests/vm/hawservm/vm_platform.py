@@ -22,7 +22,7 @@ class Toolchain:
     runner: list[str] = dataclasses.field(default_factory=list)  # runs a command that starts the platform's programs
 
 
-def _link_host_files(target: str, *patterns: str) -> None:
+def _add_host_files(target: str, *patterns: str) -> None:
     replaced = {os.path.realpath(p) for p in vm_kernel.command(["dpkg", "-L", *REPLACED]).split()}
     os.makedirs(target)
     for path in (p for pattern in patterns for p in glob.glob(pattern)):
@@ -30,7 +30,7 @@ def _link_host_files(target: str, *patterns: str) -> None:
         if os.path.realpath(path) in replaced:
             continue
         if os.path.isdir(path):
-            shutil.copytree(path, link, copy_function=os.symlink, dirs_exist_ok=True, ignore_dangling_symlinks=True)
+            shutil.copytree(path, link, dirs_exist_ok=True, ignore_dangling_symlinks=True)
         else:
             os.symlink(path, link)
 
@@ -42,8 +42,8 @@ def conda(name: str, packages: Sequence[str]) -> Toolchain:
     with vm_kernel.cached("toolchain-" + name) as home:
         shutil.rmtree(home, ignore_errors=True)
         vm_kernel.command(["micromamba", "create", "-qy", "-p", home, "-c", "conda-forge", *packages])
-        _link_host_files(home + "/host/include", "/usr/include/*", "/usr/include/%s/*" % MULTIARCH)
-        _link_host_files(home + "/host/lib", "/usr/lib/%s/*.so*" % MULTIARCH)
+        _add_host_files(home + "/host/include", "/usr/include/*", "/usr/include/%s/*" % MULTIARCH)
+        _add_host_files(home + "/host/lib", "/usr/lib/%s/*.so*" % MULTIARCH)
     glibc = home + "/x86_64-conda-linux-gnu/sysroot/lib64"
     return Toolchain([f"CC={home}/bin/x86_64-conda-linux-gnu-gcc", f"CPPFLAGS=-idirafter {home}/host/include",
                       f"XML_CFLAGS=-I{home}/include/libxml2 -idirafter {home}/include", f"XML_LIBS=-L{home}/lib -lxml2",

@@ -112,7 +112,8 @@ static int parse_kg(struct ipmilan *c, struct clu_buf *why)
 	const char *s = c->kg_hex ? c->kg_hex : "";
 	size_t len;
 
-	s += strncasecmp(s, "0x", 2) ? 0 : 2;
+	if (s[0] == '0' && (s[1] == 'x' || s[1] == 'X'))
+		s += 2;
 	len = strlen(s);
 	for (size_t i = 0; i < len && len <= 2 * sizeof(c->kg); i += 2) {
 		int high = hex_digit(s[i]), low = hex_digit(s[i + 1]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* ccs_tool lsnode and lsfence. COMPAT: layouts as they have always been; doc/original/ccs.md 11. */
+/* ccs_tool lsnode and lsfence. COMPAT: layouts as they have always been; doc/original/ccs.md. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* ccs_tool lsscript, lsip, lsfs, lsservice, lsfdomains. COMPAT: layouts of doc/original/ccs.md 11. */
+/* ccs_tool lsscript, lsip, lsfs, lsservice, lsfdomains. COMPAT: layouts of doc/original/ccs.md. */
 #include "config.h"
 
 #include <stdio.h>

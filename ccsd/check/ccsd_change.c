@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What cannot change while a cluster runs (doc/original/ccs.md 9): the number of a node, and the
+ * What cannot change while a cluster runs: the number of a node, and the
  * presence of a node that is a member. Each daemon knows nodes by these numbers. The position of a node cannot
  * change either where fence_scsi derives its key from it. And the members must keep their quorum.
  */

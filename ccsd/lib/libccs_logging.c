@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* ccs_read_logging(): doc/original/ccs.md 7 applied to a daemon's variables. */
+/* ccs_read_logging(): doc/original/ccs.md applied to a daemon's variables. */
 #define SYSLOG_NAMES 1
 #include "ccs.h"
 

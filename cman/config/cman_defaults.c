@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Defaults, as the programs of ours have them: cman_plan.c and corosync, fenced_config.c, rg_rm.c, and
- * doc/original/ccs.md for what other daemons read.
+ * the manual pages of the other daemons.
  */
 #include "config.h"
 

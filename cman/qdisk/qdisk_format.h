@@ -5,7 +5,7 @@
  * a reader sees the old or the new one; what a power failure or a bad disk has made of
  * a block is told by its checksums. All numbers are little-endian. Pure.
  *
- * Layout, states and numbers as the quorum disk of RHEL 5 and 6 had them (doc/original/cman.md 4);
+ * Layout, states and numbers as the quorum disk of RHEL 5 and 6 had them (man/qdisk.5);
  * behind the old status stand fields of ours: the ring.
  */
 #ifndef QDISK_FORMAT_H

@@ -141,7 +141,7 @@ static bool kernel_dlm_is_unused(const char *subject, struct clu_buf *why)
 	return unused;
 }
 
-/* systemd ends dlm_controld and lvmlockd itself, once nothing keeps them. */
+/* systemd ends dlm_controld itself, once nothing keeps it. */
 static bool end_dlm(void)
 {
 	return await_release(kernel_dlm_is_unused);
@@ -179,12 +179,31 @@ static bool end_lvmlocks(void)
 	return false;
 }
 
+static bool is_terminated(const char *unit, struct clu_buf *why)
+{
+	pid_t pid = (pid_t)strtol(unit_property(unit, "MainPID"), NULL, 10);
+
+	clu_buf_printf(why, "%s has not ended: see journalctl -u %s", unit, unit);
+	if (pid)
+		unit_signal(pid, SIGTERM);
+	return !pid;
+}
+
+/*
+ * lvmlockd notices SIGTERM only while it waits in poll(). It misses one that comes just after a client, and systemd sends no
+ * second one: the stop would hang for 90 s, and leave the daemon running.
+ */
+static bool end_lvmlockd(void)
+{
+	return end_lvmlocks() && await(END_S, is_terminated, "lvmlockd.service");
+}
+
 const struct unit_daemon *unit_daemon(const char *name)
 {
 	static const struct unit_daemon daemons[] = {
 		{ "rgmanager", "rgmanager.service", NULL, end_rgmanager },
 		{ "lvmlocks", "lvmlocks.service", "dlmd.service", end_lvmlocks },
-		{ "lvmlockd", "lvmlockd.service", "dlmd.service", end_lvmlocks },
+		{ "lvmlockd", "lvmlockd.service", "dlmd.service", end_lvmlockd },
 		{ "dlmd", "dlmd.service", "dlmd.service", end_dlmd },
 		{ "dlm", "dlm.service", "fenced.service", end_dlm },
 		{ "fenced", "fenced.service", "fenced.service", end_fenced },

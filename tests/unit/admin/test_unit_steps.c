@@ -22,6 +22,7 @@ static struct {
 	Hawser__DlmAnswer dlmd;
 	bool dlmd_hangs, dlmd_ended;
 	uint64_t now_ms;
+	unsigned signals, ends_at; /* after so many signals, no command has an answer */
 } m;
 
 static void join(const char *const *argv, struct clu_buf *ret)
@@ -68,7 +69,11 @@ pid_t unit_daemon_pid(const char *daemon)
 
 void unit_signal(pid_t pid, int signal)
 {
+	static const char *const nothing[] = { NULL };
+
 	m.dlmd_ended = true;
+	if (++m.signals == m.ends_at)
+		m.answers = nothing;
 }
 
 bool unit_signal_cgroup(const char *path, int signal)
@@ -123,6 +128,16 @@ static void dlmd_gets_its_signal_only_when_it_is_known_to_be_unused(void **state
 		assert_int_equal(unit_daemon("dlmd")->end(), obstacle == 4);
 		assert_int_equal(m.dlmd_ended, obstacle == 4);
 	}
+}
+
+static void lvmlockd_gets_its_signal_until_it_has_ended(void **state)
+{
+	begin(WORDS("MainPID lvmlockd.service", "41"));
+	m.ends_at = 3;
+	assert_true(unit_daemon("lvmlockd")->end());
+	assert_int_equal(m.signals, 3);
+	m.answers = WORDS("MainPID lvmlockd.service", "41");
+	assert_false(unit_daemon("lvmlockd")->end());
 }
 
 static void a_refusal_restores_the_clients_and_cancels_our_jobs_from_below(void **state)
@@ -183,6 +198,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(dlmd_gets_its_signal_only_when_it_is_known_to_be_unused, end),
+		cmocka_unit_test_teardown(lvmlockd_gets_its_signal_until_it_has_ended, end),
 		cmocka_unit_test_teardown(a_refusal_restores_the_clients_and_cancels_our_jobs_from_below, end),
 		cmocka_unit_test_teardown(a_shutdown_is_never_canceled, end),
 		cmocka_unit_test_teardown(a_guard_that_stops_alone_ends_nothing, end),

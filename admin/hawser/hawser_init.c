@@ -230,8 +230,8 @@ static enum hawser_exit init(const struct hawser_args *a)
 
 	if (!request || !s.machines)
 		return hawser_fail("the names must be UTF-8 text");
-	if (!check_names(&s) || !hawser_read_codes(s.machines, CLU_MAX_NODES - 1) || !check_names(&s) || !describe(&s, request) ||
-		!is_valid(s.xml) ||
+	if (!check_names(&s) || !hawser_read_codes(s.machines, CLU_MAX_NODES - 1, "hawser join") || !check_names(&s) ||
+		!describe(&s, request) || !is_valid(s.xml) ||
 		!hawser_confirm(a, task_format("Make the cluster %s of %s?", a->operands[0], task_join(s.nodes, ", "))))
 		return HAWSER_FAILED;
 	if (!write_files(&s, self) || !check_all(&s))
@@ -321,7 +321,7 @@ static enum hawser_exit add_node(const struct hawser_args *a)
 	enum hawser_exit code;
 	const char *node;
 
-	if (!hawser_cluster_open(&s.cluster) || !hawser_read_codes(s.machines, 1))
+	if (!hawser_cluster_open(&s.cluster) || !hawser_read_codes(s.machines, 1, "hawser join"))
 		return HAWSER_FAILED;
 	node = task_string(json_array_get(s.machines, 0), "name");
 	if (task_has(s.cluster.members, node))

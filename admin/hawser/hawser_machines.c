@@ -18,7 +18,7 @@ static bool add_code(json_t *machines, const char *code)
 	const char *name = task_before(code, ":");
 
 	if (!task_matches(code, SETUP_CODE_PATTERN) || !task_is_line(code))
-		hawser_fail("the code is incomplete; copy the whole line that \"hawser join\" has printed");
+		hawser_fail("the code is incomplete; copy the whole line that the other machine has printed");
 	else if (task_with(machines, "name", name))
 		hawser_fail("%s is named twice; give one code of each other machine", name);
 	else
@@ -26,9 +26,9 @@ static bool add_code(json_t *machines, const char *code)
 	return false;
 }
 
-static bool ask_codes(json_t *machines, size_t most)
+static bool ask_codes(json_t *machines, size_t most, const char *source)
 {
-	fprintf(stderr, "Run \"hawser join\" on %s machine, and paste its code here.\n", most > 1 ? "each other" : "the new");
+	fprintf(stderr, "Run \"%s\" on %s machine, and paste its code here.\n", source, most > 1 ? "each other" : "the new");
 	for (size_t n = 0; n < most;) {
 		const char *code = hawser_ask(n ? "Next code, or Enter if there is none:" : "Code:", false);
 
@@ -39,18 +39,18 @@ static bool ask_codes(json_t *machines, size_t most)
 	return true;
 }
 
-bool hawser_read_codes(json_t *machines, size_t most)
+bool hawser_read_codes(json_t *machines, size_t most, const char *source)
 {
 	char code[512];
 	size_t n = 0;
 
 	if (isatty(STDIN_FILENO))
-		return ask_codes(machines, most);
+		return ask_codes(machines, most, source);
 	for (; n <= most && scanf("%511s", code) == 1; n++)
 		if (!add_code(machines, code))
 			return false;
 	if (!n)
-		hawser_fail("no code on the standard input; \"hawser join\" on the other machine prints one");
+		hawser_fail("no code on the standard input; \"%s\" on the other machine prints one", source);
 	else if (n > most)
 		hawser_fail("too many codes; this command takes %zu", most);
 	return n && n <= most;

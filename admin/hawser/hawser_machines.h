@@ -18,8 +18,11 @@
 		"no-fencing", .help = "each failover then waits for fence_ack_manual" \
 	}
 
-/* Appends a machine, with "name" and "code", for each code from the terminal or the standard input. most: of codes. */
-bool hawser_read_codes(json_t *machines, size_t most);
+/*
+ * Appends a machine, with "name" and "code", for each code from the terminal or the standard input. most: of codes.
+ * source: the command that prints one.
+ */
+bool hawser_read_codes(json_t *machines, size_t most, const char *source);
 /* The draft of a request of setup_describe(), with fence methods from the options or the terminal. NULL: there is none. */
 const char *hawser_describe(const struct hawser_args *a, json_t *request);
 

@@ -27,6 +27,7 @@ hawser_SOURCES = \
 	admin/hawser/hawser_add.c admin/hawser/hawser_apply.c admin/hawser/hawser_cluster.c admin/hawser/hawser_cluster.h \
 	admin/hawser/hawser_dialog.c admin/hawser/hawser_dialog.h admin/hawser/hawser_drill.c admin/hawser/hawser_help.c \
 	admin/hawser/hawser_init.c admin/hawser/hawser_join.c admin/hawser/hawser_machines.c admin/hawser/hawser_machines.h \
+	admin/hawser/hawser_offer.c admin/hawser/hawser_offer.h \
 	admin/hawser/hawser_main.c admin/hawser/hawser_status.c admin/hawser/hawser_verb.c admin/hawser/hawser_verb.h
 hawser_CPPFLAGS = $(ADMIN_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/admin/hawser
 hawser_LDADD = libccstool.la libccs.la libccsmodel.la libccstext.la $(TASKS_LIBS) $(NFT_LIBS)

@@ -57,7 +57,8 @@ json_t *setup_call(const struct setup_peer *peer, const char *path, const json_t
 
 /* Opens the port, and makes a "code". An earlier code of this machine ends. */
 json_t *setup_listen(const char *node, unsigned port);
-/* Takes the steps that the code's holder asks for, and reports each. True: the node has started. False: the code has expired. */
-bool setup_serve(unsigned seconds, void (*report)(const char *step, const json_t *result));
+/* Takes the steps that the code's holder asks for, and reports each. True: the last one is done. False: the code has expired. */
+bool setup_serve(unsigned seconds, json_t *(*take)(const json_t *request), const char *last_step,
+	void (*report)(const char *step, const json_t *result));
 
 #endif

@@ -33,6 +33,7 @@ static struct {
 	int fd, lock;
 	gnutls_certificate_credentials_t credentials;
 	char token_digest[TASK_SECRET_SIZE];
+	json_t *(*take)(const json_t *request);
 } door;
 
 /* ---- the child ---- */
@@ -100,7 +101,7 @@ static json_t *answer(FILE *child, uint64_t until_ms, const char **ret_step)
 		return task_error(401, "The code is wrong, used up or expired. Make a new one.");
 	request = json_loadf(child, 0, NULL);
 	*ret_step = task_string(request, "step");
-	return setup_is_peer_step(*ret_step) ? setup_take(request) : task_error(400, "There is no such step.");
+	return door.take(request);
 }
 
 static json_t *serve_client(int client, uint64_t until_ms, const char **ret_step)
@@ -127,14 +128,16 @@ static void on_broken_pipe(int number)
 {
 }
 
-bool setup_serve(unsigned seconds, void (*report)(const char *step, const json_t *result))
+bool setup_serve(unsigned seconds, json_t *(*take)(const json_t *request), const char *last_step,
+	void (*report)(const char *step, const json_t *result))
 {
 	const uint64_t until_ms = clu_clock_ms(CLOCK_BOOTTIME) + seconds * 1000ull;
-	bool started = false;
+	bool ended = false;
 
+	door.take = take;
 	/* Unlike SIG_IGN, a handler does not pass to the programs of a step. */
 	signal(SIGPIPE, on_broken_pipe);
-	while (!started && clu_clock_ms(CLOCK_BOOTTIME) < until_ms) {
+	while (!ended && clu_clock_ms(CLOCK_BOOTTIME) < until_ms) {
 		const char *step = "";
 		const json_t *result;
 		int client;
@@ -146,11 +149,11 @@ bool setup_serve(unsigned seconds, void (*report)(const char *step, const json_t
 		close(client);
 		if (result)
 			report(step, result);
-		started = !task_failure(result) && !strcmp(step, "start");
+		ended = !task_failure(result) && !strcmp(step, last_step);
 	}
 	close(door.fd);
 	close(door.lock);
-	return started;
+	return ended;
 }
 
 /* A machine has one code at a time. The holder of this lock has the former one. */

@@ -147,6 +147,8 @@ static bool check_running(struct cman_findings *ret)
 		cman_check_add(ret, "corosync", CMAN_UNSURE, "run this as root", "runs, and talks to root only");
 	else if (r < 0)
 		cman_check_add(ret, "corosync", CMAN_DOUBT, "wait, or look at its log: tail /var/log/cluster/corosync.log", "runs but does not answer (%s)", strerror(-r));
+	else if (clu_running_pacemaker())
+		cman_check_add(ret, "corosync", CMAN_FAULT, CLU_PACEMAKER_ADVICE, "runs for Pacemaker, which manages this node");
 	else if (!*info->digest)
 		cman_check_add(ret, "corosync", CMAN_FAULT,
 			       "systemctl disable --now corosync; hawser.target starts its own",

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "clu_path.h"
+#include "clu_running.h"
 
 #define UNITS "/etc/systemd/system"
 #define ROOM_MIB 16 /* a few versions of the largest cluster.conf, with their history */
@@ -45,6 +46,9 @@ static void check_units(struct cman_findings *ret)
 	};
 	unsigned found = 0;
 
+	/* check_running() says so. Its units must stay as they are. */
+	if (clu_running_pacemaker())
+		return;
 	if (access("/run/systemd/system", F_OK)) {
 		cman_check_add(ret, "services", CMAN_UNSURE, NULL, "systemd does not run here: something else must start the cluster");
 		return;

@@ -139,7 +139,9 @@ static int check_free(struct clu_buf *errs)
 	int r = cman_info_get(&info);
 
 	if (!r || r == -EAGAIN) {
-		clu_buf_str(errs, "Node is already active: corosync runs here; see \"cman_tool status\", or leave first\n");
+		clu_buf_printf(errs, "Node is already active: %s\n",
+			clu_running_pacemaker() ? "Pacemaker manages it; " CLU_PACEMAKER_ADVICE
+						: "corosync runs here; see \"cman_tool status\", or leave first");
 		return -EBUSY;
 	}
 	if (r != -ENOTCONN) {

@@ -13,6 +13,7 @@
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 
+#include "clu_running.h"
 #include "cman_call.h"
 #include "cman_fenced.h"
 #include "cman_info.h"
@@ -216,6 +217,10 @@ int cman_leave(const struct cman_leave_opts *o)
 
 	if (look(&info) < 0)
 		return 1;
+	if (!o->force && clu_running_pacemaker()) {
+		fputs("cman_tool: Pacemaker manages this node, and would have it fenced; " CLU_PACEMAKER_ADVICE "\n", stderr);
+		return 1;
+	}
 	if (!o->force && is_held(info))
 		return 1;
 	if (!o->remove && !o->force)

@@ -43,6 +43,20 @@ bool clu_running(const char *daemon)
 	return held;
 }
 
+/* Told by its socket, which belongs to this network namespace as corosync's do. libqb may make it abstract, or a file. */
+bool clu_running_pacemaker(void)
+{
+	FILE *sockets = fopen("/proc/net/unix", "re");
+	char line[512];
+	bool found = false;
+
+	while (sockets && !found && fgets(line, sizeof(line), sockets))
+		found = strstr(line, " @pacemakerd@") || strstr(line, " @pacemakerd\n") || strstr(line, "/pacemakerd\n");
+	if (sockets)
+		fclose(sockets);
+	return found;
+}
+
 struct version_record {
 	uint64_t pid, version;
 };

@@ -10,6 +10,9 @@
 bool clu_running(const char *daemon);
 /* It has been started since this node booted: no daemon removes its lock file. */
 bool clu_running_ever(const char *daemon);
+/* Pacemaker serves on this node's corosync. Whatever ends that corosync, or starts Hawser, then harms its resources. */
+bool clu_running_pacemaker(void);
+#define CLU_PACEMAKER_ADVICE "see crm_mon; \"hawser takeover\" moves its services to Hawser"
 
 /* The version of cluster.conf that this process, the daemon, has taken over. 0 or a negative errno. */
 int clu_running_set_version(const char *daemon, uint64_t version);

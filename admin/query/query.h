@@ -23,7 +23,10 @@ json_t *query_ask(unsigned nodeid, const char *name, const json_t *arguments);
 json_t *query_inventory(const json_t *arguments);
 /* server, dry_run: stops and disables the unit of a server of the inventory. */
 json_t *query_release(const json_t *arguments);
-/* services, may_be_active: what would keep these services of the draft from starting here. */
+/*
+ * services, may_be_active: what would keep these services of the draft from starting here.
+ * locate: instead, "resources" says of each one (TYPE:NAME) that may run here whether it is "active", "idle" or "unknown".
+ */
 json_t *query_probe(const json_t *arguments);
 /* service: whether lvsd accepts its router. */
 json_t *query_router(const json_t *arguments);

@@ -111,6 +111,34 @@ static void judge(struct probe *p, const struct rg_requirement *q)
 			clu_buf_text(&remedy));
 }
 
+/* Only rgmanager can ask a copy of a replicated service. */
+static json_t *locate(struct probe *p, const struct rg_registry *agents)
+{
+	json_t *keys = json_array(), *resources = json_object();
+	struct clu_buf of_validator = CLU_BUF_INIT;
+	struct rg_inst *tree;
+	const char *why;
+
+	for (const struct rg_policy *s = p->rm->policies; s < p->rm->policies + p->rm->n_policies; s++) {
+		if (!may_run(p, s) || rg_tree_build(s, agents, &tree, &of_validator, NULL) < 0)
+			continue;
+		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+			if (i->n_checks && i->meta->path && !i->role && !task_has(keys, i->key)) {
+				task_push(keys, i->key);
+				rg_require_probe(&p->needs, s, i);
+			}
+	}
+	if ((why = ask(&p->needs)))
+		return task_error(502, "%s", why);
+	for (unsigned i = 0; i < p->needs.n; i++) {
+		const enum clu_answer answer = p->needs.list[i].answer;
+
+		task_set(resources, json_string_value(json_array_get(keys, i)),
+			answer == CLU_A_ACTIVE ? "active" : answer == CLU_A_PRESENT ? "idle" : "unknown");
+	}
+	return json_pack("{s:o}", "resources", resources);
+}
+
 json_t *query_probe(const json_t *arguments)
 {
 	struct probe p = { arguments, task_string(arguments, "on"), .findings = json_array() };
@@ -121,6 +149,8 @@ json_t *query_probe(const json_t *arguments)
 	if (why)
 		return task_error(400, "%s", why);
 	agents = rg_agents_registry(installed);
+	if (task_flag(arguments, "locate"))
+		return locate(&p, &agents);
 	require_storage(&p, &agents);
 	for (unsigned i = 0; i < p.rm->n_policies; i++)
 		if (task_has(json_object_get(arguments, "services"), p.rm->policies[i].name))

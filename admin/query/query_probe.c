@@ -132,9 +132,9 @@ static json_t *locate(struct probe *p, const struct rg_registry *agents)
 		return task_error(502, "%s", why);
 	for (unsigned i = 0; i < p->needs.n; i++) {
 		const enum clu_answer answer = p->needs.list[i].answer;
+		const char *other = answer == CLU_A_PRESENT ? "idle" : "unknown";
 
-		task_set(resources, json_string_value(json_array_get(keys, i)),
-			answer == CLU_A_ACTIVE ? "active" : answer == CLU_A_PRESENT ? "idle" : "unknown");
+		task_set(resources, json_string_value(json_array_get(keys, i)), answer == CLU_A_ACTIVE ? "active" : other);
 	}
 	return json_pack("{s:o}", "resources", resources);
 }

@@ -48,7 +48,7 @@ offers gnbd_import "" - -i -r --psk-file
 hawser-postgres() {
 	sed "s|@agentdir@|$HAWSER_SRCDIR/agents/resource|" "$HAWSER_SRCDIR/agents/resource/hawser-postgres.in" | sh -s -- "$@"
 }
-offers hawser-postgres "--cluster 15/main" "" primary standby
+offers hawser-postgres "--cluster 15/main" "" primary standby adopt release
 for tool in hawser-postgres dlm_tool qdiskd mkqdisk cman_tool ccs_tool ccs_config_validate ccs_test fence_tool fence_node fence_check fence_ack_manual clustat clusvcadm lvsd rg_test \
 	cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor; do
 	complete -p "$tool" >/dev/null || { echo "FAILED: no completion for $tool"; status=1; }

@@ -121,6 +121,7 @@ static const struct duty {
 	{ rg_say_lacks, NULL, reset_lacks },
 	{ rg_resume_take_over, NULL, NULL },
 	/* Programs and files. They precede the reports, so that a failover waits for none of those. */
+	{ rg_follow_eviction, NULL, NULL },
 	{ rg_survey_act, NULL, reset_survey },
 	{ rg_local_act, rg_local_deadline, reset_services },
 	{ rg_copies_act, rg_copies_deadline, NULL },

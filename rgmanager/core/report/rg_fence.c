@@ -28,6 +28,14 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	rg_note_silence(rg);
 }
 
+const Hawser__FencedVictim *rg_victim(const struct rg *rg, uint32_t nodeid)
+{
+	for (size_t i = 0; rg->fence && i < rg->fence->n_victims; i++)
+		if (rg->fence->victims[i]->nodeid == nodeid)
+			return rg->fence->victims[i];
+	return NULL;
+}
+
 bool rg_fence_is_behind(const struct rg *rg)
 {
 	uint64_t seq = rg->fence->quorum_seq;

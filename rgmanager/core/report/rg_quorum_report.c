@@ -29,23 +29,19 @@ static void repeat_failed_first_stops(struct rg *rg)
 	}
 }
 
-void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
+static void follow_quorum(struct rg *rg)
 {
-	bool was = rg->quorum_known && rg->local_quorate;
+	bool was = rg->local_quorate;
 
-	rg->quorum_known = true;
-	rg->local_quorate = q->quorate && !rg->corosync_gone;
-	rg->quorum_ring = q->ring;
-	rg->up.n = 0;
-	for (unsigned i = 0; i < q->n_nodes; i++)
-		rg_ids_add(&rg->up, q->nodes[i]);
-	rg_check_quorum_waits(rg);
+	rg->local_quorate = rg->ring_quorate && !rg->evicted && !rg->corosync_gone;
 	if (was && !rg->local_quorate) {
 		rg->ready_sent = false;
 		repeat_failed_first_stops(rg);
 		rg_survey_cut_off(rg);
 		clu_out_note(rg->out, CLU_CRIT, "rg.quorum", "cluster", "quorate", "inquorate",
-			"quorum dissolved: every service on this node is stopped", NULL);
+			rg->evicted ? "the other nodes had lost this one: every service on this node is stopped"
+				    : "quorum dissolved: every service on this node is stopped",
+			NULL);
 	} else if (!was && rg->local_quorate) {
 		clu_out_note(rg->out, CLU_NOTICE, "rg.quorum", "cluster", "inquorate", "quorate", "quorum gained", NULL);
 		/* Whoever brought it may be one of the lost ones, with its rgmanager still on its way. */
@@ -53,6 +49,33 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 			if (rg->cluster.nodes[i].lost && rg->cluster.nodes[i].lost_how != CLU_LEFT_PROCESS)
 				rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	}
+}
+
+void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
+{
+	rg->quorum_known = true;
+	rg->ring_quorate = q->quorate;
+	rg->quorum_ring = q->ring;
+	rg->up.n = 0;
+	for (unsigned i = 0; i < q->n_nodes; i++)
+		rg_ids_add(&rg->up, q->nodes[i]);
+	rg_check_quorum_waits(rg);
+	follow_quorum(rg);
+}
+
+/*
+ * Each group settles a merge by itself. A node that stalled through a split has never lost quorum, so it may win here and lose
+ * in the fence domain. fenced decides: while it waits for this node's stop, the node acts as one without quorum.
+ */
+void rg_follow_eviction(struct rg *rg)
+{
+	const Hawser__FencedVictim *v = rg_victim(rg, rg->self);
+	bool awaits_stop = v && !*v->remedy; /* every other victim needs a fencing or an operator */
+
+	if (awaits_stop == rg->evicted || (awaits_stop && !rg_takes_part(rg_node_find(&rg->cluster, rg->self))))
+		return;
+	rg->evicted = awaits_stop;
+	follow_quorum(rg);
 }
 
 void rg_say_quorum(struct rg *rg)

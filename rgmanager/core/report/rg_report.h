@@ -32,6 +32,7 @@ void rg_say_failback(struct rg *rg);
 
 /* rg_fence.c */
 void rg_on_fenced(struct rg *rg, const struct clu_peer *p);
+const Hawser__FencedVictim *rg_victim(const struct rg *rg, uint32_t nodeid); /* by the news of fenced; NULL: it is none */
 void rg_say_fenced(struct rg *rg);
 void rg_ask_fence_due(struct rg *rg);
 uint64_t rg_ask_fence_deadline(const struct rg *rg);
@@ -51,6 +52,7 @@ void rg_ledger_act(struct rg *rg); /* sends what the files hold, and brings them
 /* rg_quorum_report.c */
 void rg_on_quorum(struct rg *rg, const struct clu_quorum *q);
 void rg_check_quorum_waits(struct rg *rg); /* has corosync's word of quorum caught up with the losses that are known? */
+void rg_follow_eviction(struct rg *rg);
 void rg_say_quorum(struct rg *rg);
 
 /* rg_ready.c */

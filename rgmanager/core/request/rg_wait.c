@@ -29,17 +29,9 @@ static bool waits_for_search(const struct rg *rg, const struct rg_svc *s, struct
 	return true;
 }
 
-static const Hawser__FencedVictim *victim(const struct rg *rg, uint32_t nodeid)
-{
-	for (size_t i = 0; rg->fence && i < rg->fence->n_victims; i++)
-		if (rg->fence->victims[i]->nodeid == nodeid)
-			return rg->fence->victims[i];
-	return NULL;
-}
-
 static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_remedy *remedy)
 {
-	const Hawser__FencedVictim *v = victim(rg, nodeid);
+	const Hawser__FencedVictim *v = rg_victim(rg, nodeid);
 
 	clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, nodeid));
 	if (v && *v->why)
@@ -56,7 +48,7 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_re
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		const struct rg_node *n = &rg->cluster.nodes[i];
-		const Hawser__FencedVictim *v = victim(rg, n->nodeid);
+		const Hawser__FencedVictim *v = rg_victim(rg, n->nodeid);
 
 		if (!n->lost)
 			continue;
@@ -239,7 +231,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		waits_for_word(rg, s, wait, remedy);
 		return true;
 	}
-	if (s->fence_at && (rg_is_to_be_fenced(&rg->cluster, s->fence_at) || victim(rg, s->fence_at))) {
+	if (s->fence_at && (rg_is_to_be_fenced(&rg->cluster, s->fence_at) || rg_victim(rg, s->fence_at))) {
 		waits_for_victim(rg, s->fence_at, wait, remedy);
 		return true;
 	}

@@ -79,6 +79,7 @@ include agents/postgres/local.mk
 include agents/lvs/local.mk
 include admin/local.mk
 include admin/hawser/local.mk
+include admin/import/local.mk
 include conf/local.mk
 include conf/selinux/local.mk
 include rpm/local.mk

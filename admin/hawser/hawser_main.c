@@ -18,6 +18,7 @@ static const struct hawser_verb *verb(unsigned i)
 		&hawser_status,
 		&hawser_drill,
 		&hawser_apply,
+		&hawser_import,
 		&hawser_help,
 		NULL,
 	};

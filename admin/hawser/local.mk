@@ -30,7 +30,7 @@ hawser_SOURCES = \
 	admin/hawser/hawser_offer.c admin/hawser/hawser_offer.h \
 	admin/hawser/hawser_main.c admin/hawser/hawser_status.c admin/hawser/hawser_verb.c admin/hawser/hawser_verb.h
 hawser_CPPFLAGS = $(ADMIN_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/admin/hawser
-hawser_LDADD = libccstool.la libccs.la libccsmodel.la libccstext.la $(TASKS_LIBS) $(NFT_LIBS)
+hawser_LDADD = libimport.la libccstool.la libccs.la libccsmodel.la libccstext.la $(TASKS_LIBS) $(NFT_LIBS)
 
 taskslibexecdir = $(hawserlibexecdir)
 taskslibexec_PROGRAMS = hawser-tasks

@@ -9,7 +9,7 @@ libccsdvalidate_la_SOURCES = ccsd/check/ccsd_schema.h ccsd/check/ccsd_schema_pri
 	ccsd/check/ccsd_findings.h ccsd/check/ccsd_findings.c ccsd/check/ccsd_validate.h ccsd/check/ccsd_validate.c ccsd/check/ccsd_refs.h \
 	ccsd/check/ccsd_refs_priv.h ccsd/check/ccsd_refs.c ccsd/check/ccsd_refs_exports.c \
 	ccsd/check/ccsd_refs_names.c ccsd/check/ccsd_refs_fence.c ccsd/check/ccsd_refs_cman.c \
-	ccsd/check/ccsd_refs_times.c ccsd/check/ccsd_refs_rm.c ccsd/check/ccsd_refs_instances.c ccsd/check/ccsd_refs_related.c ccsd/check/ccsd_refs_replication.c ccsd/check/ccsd_change.c ccsd/check/ccsd_agents.c ccsd/check/ccsd_vet.h ccsd/check/ccsd_vet.c \
+	ccsd/check/ccsd_refs_times.c ccsd/check/ccsd_refs_rm.c ccsd/check/ccsd_refs_instances.c ccsd/check/ccsd_refs_capacity.c ccsd/check/ccsd_refs_related.c ccsd/check/ccsd_refs_replication.c ccsd/check/ccsd_change.c ccsd/check/ccsd_agents.c ccsd/check/ccsd_vet.h ccsd/check/ccsd_vet.c \
 	ccsd/check/ccsd_change_replication.c ccsd/check/ccsd_tolerate.h ccsd/check/ccsd_tolerate.c ccsd/check/ccsd_hide.c
 libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_order.c ccsd/check/ccsd_refs_params.c ccsd/check/ccsd_refs_resource.c
 libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_plan.c ccsd/check/ccsd_refs_risks.c ccsd/check/ccs_rehearsal.h ccsd/check/ccs_rehearsal.c

@@ -14,6 +14,7 @@ libclucore_la_SOURCES += lib/core/clu_resource.h lib/core/clu_resource.c lib/cor
 	lib/core/clu_resource_order.h lib/core/clu_resource_order.c lib/core/clu_resource_needs.h \
 	lib/core/clu_resource_needs.c lib/core/clu_preflight.h lib/core/clu_preflight.c
 libclucore_la_SOURCES += lib/core/clu_instances.h lib/core/clu_instances.c lib/core/clu_related.h
+libclucore_la_SOURCES += lib/core/clu_capacity.h lib/core/clu_capacity.c lib/core/clu_environment.h lib/core/clu_environment.c
 libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c lib/core/clu_fence_lease.h lib/core/clu_fence_lease.c
 FENCE_PLAN_SOURCES = lib/core/clu_fence_plan.h lib/core/clu_fence_plan.c lib/core/clu_fence_device.h lib/core/clu_fence_device.c \
 	lib/core/clu_fence_traits.h lib/core/clu_fence_traits.c lib/core/clu_fence_reason.h lib/core/clu_fence_reason.c

@@ -19,7 +19,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c rgmanager/core/state/rg_phase.c \
 	rgmanager/core/place/rg_depend.c rgmanager/core/place/rg_form.c rgmanager/core/place/rg_names.c \
 	rgmanager/core/place/rg_rules_priv.h rgmanager/core/place/rg_verdict.c \
-	rgmanager/core/defs/rg_relation.c rgmanager/core/place/rg_apart.c rgmanager/core/place/rg_standby.c \
+	rgmanager/core/defs/rg_relation.c rgmanager/core/place/rg_apart.c rgmanager/core/place/rg_capacity.c rgmanager/core/place/rg_standby.c \
 	rgmanager/core/machine/rg_pause.c rgmanager/core/machine/rg_stop_failure.c rgmanager/core/report/rg_recovery_report.c \
 	rgmanager/core/member/rg_code.c rgmanager/core/member/rg_code.h rgmanager/core/member/rg_event.c \
 	rgmanager/core/member/rg_event.h rgmanager/core/member/rg_history.c rgmanager/core/member/rg_history.h \
@@ -278,6 +278,12 @@ TESTS += test_rg_colocate
 test_rg_colocate_SOURCES = tests/unit/rgmanager/test_rg_colocate.c $(RG_WORLD)
 test_rg_colocate_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_colocate_LDADD = librgcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_rg_capacity
+TESTS += test_rg_capacity
+test_rg_capacity_SOURCES = tests/unit/rgmanager/test_rg_capacity.c $(RG_WORLD)
+test_rg_capacity_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_capacity_LDADD = librgcore.la $(CMOCKA_LIBS)
+
 check_PROGRAMS += test_rg_recovery
 TESTS += test_rg_recovery
 test_rg_recovery_SOURCES = tests/unit/rgmanager/test_rg_recovery.c $(RG_WORLD)

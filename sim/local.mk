@@ -56,6 +56,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \
 	sim/promises/sim_promise_release.c \
+	sim/promises/sim_promise_capacity.c \
 	sim/promises/sim_promise_instances.c \
 	sim/promises/sim_promise_order.c \
 	sim/promises/sim_promise_pair.c \

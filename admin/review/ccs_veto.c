@@ -290,28 +290,47 @@ static bool a_member_cannot_follow(const struct clu_conf *in_force, const struct
 	return cannot;
 }
 
-static unsigned count_tracks(const struct clu_node *x)
+struct setting {
+	const char *element, *attr; /* element NULL: any; attr NULL: the element itself */
+};
+
+static unsigned count_uses(const struct clu_node *x, const struct setting *s)
 {
-	unsigned n = 0;
+	unsigned n = (!s->element || !strcmp(clu_node_name(x), s->element)) && (!s->attr || clu_node_attr(x, s->attr));
 
 	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
-		n += count_tracks(c) + !strcmp(clu_node_name(c), "track");
+		n += count_uses(c, s);
 	return n;
 }
 
-/* COMPAT: release 1.0.0 takes a track for a resource without an agent. Its cmand publishes no settings. */
-static bool adds_track_too_early(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+/* COMPAT: release 1.0.0 would ignore these, or take a track for a resource without an agent. NULL: none is added. */
+static const struct setting *added_setting(const struct clu_conf *in_force, const struct clu_conf *new)
 {
+	static const struct setting settings[] = { { "track", NULL }, { "variable", NULL }, { "service", "demand" },
+		{ CLU_RES_VM, "demand" }, { NULL, "__on_failure" }, { "fencedevice", "fabric" }, { "device", "fabric" } };
+
+	for (const struct setting *s = settings; s < settings + sizeof(settings) / sizeof(settings[0]); s++)
+		if (count_uses(clu_conf_root(new), s) > count_uses(clu_conf_root(in_force), s))
+			return s;
+	return NULL;
+}
+
+/* The cmand of release 1.0.0 publishes no settings. */
+static bool adds_setting_too_early(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	const struct setting *s = added_setting(in_force, new);
 	struct cman_outcome o = { .why = CLU_BUF_INIT };
 	const char *old = NULL;
 
-	if (count_tracks(clu_conf_root(new)) > count_tracks(clu_conf_root(in_force)))
+	if (s)
 		(void)cman_outcome_ask("wait", 0, &o);
 	for (unsigned i = 0; i < o.n_nodes && !old; i++)
 		if (o.nodes[i].tells_daemons && !*o.nodes[i].settings)
 			old = clu_conf_node_name(in_force, o.nodes[i].nodeid);
-	if (old)
-		clu_buf_printf(why, "<track> cannot be added while %s runs release 1.0.0: finish the upgrade of all nodes first", old);
+	if (s && old) {
+		clu_buf_printf(why, s->attr ? "%s=" : "<%s>", s->attr ? s->attr : s->element);
+		clu_buf_printf(why, " cannot be added while %s runs release 1.0.0: finish the upgrade of all nodes first", old);
+	}
 	cman_outcome_free(&o);
 	return old;
 }
@@ -487,7 +506,7 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 		return true;
 	if (relies_on_silent_device(in_force, new, why) || removes_needed_link(in_force, new, why))
 		return true;
-	if (adds_track_too_early(in_force, new, why))
+	if (adds_setting_too_early(in_force, new, why))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

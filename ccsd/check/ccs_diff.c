@@ -57,6 +57,7 @@ static const char *noun_of(const char *element)
 		{ "fencedevices", NULL },
 		{ "failoverdomains", NULL },
 		{ "resources", NULL },
+		{ "environment", NULL },
 	};
 
 	for (unsigned i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++)

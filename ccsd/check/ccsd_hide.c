@@ -18,6 +18,8 @@ static bool is_shown(const xmlNode *n, const struct ccsd_elem *e, const xmlAttr 
 
 	if (!strcmp(name, "name") || !strcmp(name, "ref"))
 		return true;
+	if (e && ccsd_elem_attr(e, name) && (!strcmp(name, "capacity") || !strcmp(name, "demand")))
+		return true;
 	return e && ccsd_elem_attr(e, name) && !clu_secret_attr((const char *)n->name, name) && !clu_secret_free_form(value);
 }
 

@@ -7,6 +7,7 @@
 
 #include "ccsd_refs_priv.h"
 #include "clu_core.h"
+#include "clu_environment.h"
 
 #define MAX_NODES 32		/* the supported limit; the daemons have room for CLU_MAX_NODES */
 #define MAX_LINKS 8		/* of corosync; the node's name is the first */
@@ -131,6 +132,14 @@ static void check_lockspaces(struct ccsd_refs *r)
 					"clusternode", "name");
 }
 
+static void check_environment(struct ccsd_refs *r)
+{
+	for (const struct clu_node *v = clu_node_path(r->root, "environment/variable"); v; v = clu_node_next(v, "variable"))
+		if (clu_node_attr(v, "name") && clu_node_attr(v, "value") && clu_variable_fault(v))
+			ccsd_found(r->f, r->refuse, "environment", v, "name", "<variable> \"%.80s\": %s", ccsd_text(v, "name"),
+				clu_variable_fault(v));
+}
+
 void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, enum ccsd_leniency how, struct ccsd_findings *f)
 {
 	const struct clu_node *root = clu_conf_root(conf);
@@ -154,6 +163,8 @@ void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, e
 	ccsd_refs_exports(&r);
 	ccsd_names_unique(&r, "recipient", clu_node_child(root, "alerts"), "mail", "name", false);
 	ccsd_names_unique(&r, "recipient", clu_node_child(root, "alerts"), "webhook", "name", false);
+	check_environment(&r);
 	ccsd_refs_rm(&r);
+	ccsd_refs_capacity(&r);
 	ccsd_names_free(r.names);
 }

@@ -11,7 +11,7 @@
 
 #include "ccsd_refs_priv.h"
 
-#define CLUSTER_NAME_BYTES 15	/* of libcman's structures */
+#define CLUSTER_NAME_BYTES 63	/* of the kernel's DLM */
 #define MAX_HEURISTICS 10
 
 static void check_name(struct ccsd_refs *r)

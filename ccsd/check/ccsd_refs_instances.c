@@ -8,7 +8,7 @@
 
 #define NAME_SIZE 64 /* TYPE:NAME@NODEID, as rgmanager holds it */
 
-static const struct clu_node *restricted_domain(const struct ccsd_refs *r, const struct clu_node *n)
+const struct clu_node *ccsd_restricted_domain(const struct ccsd_refs *r, const struct clu_node *n)
 {
 	const struct clu_node *d;
 	char folded[256];
@@ -20,7 +20,7 @@ static const struct clu_node *restricted_domain(const struct ccsd_refs *r, const
 
 unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n)
 {
-	const struct clu_node *d = restricted_domain(r, n);
+	const struct clu_node *d = ccsd_restricted_domain(r, n);
 	unsigned count = 0;
 
 	for (const struct clu_node *k = clu_node_child(d, "failoverdomainnode"); k; k = clu_node_next(k, "failoverdomainnode"))
@@ -58,7 +58,7 @@ unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n)
 	if (!wanted)
 		return 1;
 	nodes = ccsd_refs_count_nodes(r, n);
-	obstacle = clu_instances_obstacle(n);
+	obstacle = clu_instances_obstacle(n, true);
 	if (obstacle)
 		ccsd_refuse_instances(r, n, obstacle);
 	if (ccsd_is_on(n, "exclusive"))

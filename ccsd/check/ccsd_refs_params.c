@@ -7,6 +7,7 @@
 
 #include "ccsd_refs_priv.h"
 #include "clu_fence_device.h"
+#include "clu_instances.h"
 #include "clu_secret.h"
 
 #define NAME_SIZE 128
@@ -176,14 +177,31 @@ static void check_required(const struct use *u, const struct clu_res *res)
 	}
 }
 
+static bool has_action(const struct use *u, const char *name)
+{
+	const struct clu_node *a = clu_node_path(clu_conf_root(u->metadata), "actions/action");
+
+	while (a && strcmp(ccsd_text(a, "name"), name) != 0)
+		a = clu_node_next(a, "action");
+	return a;
+}
+
+/* n is not the outer resource of a replicated service. */
+static void check_promotion(const struct use *u, const struct clu_node *n, const struct clu_res *res)
+{
+	if (!has_action(u, "promote") || (clu_res_runs_unpromoted(res) && !clu_instances_wanted(ccsd_service_of(u->r, n))))
+		return;
+	ccsd_found(u->r->f, CCSD_WARNING, "never-promoted", n, NULL,
+		"<%.60s> \"%.80s\": the agent %.80s would be started and never promoted, so no node would be the primary; %s",
+		clu_node_name(n), ccsd_text(u->n, "name"), u->agent,
+		has_action(u, "position") ? "make it the outer resource of a service with replication="
+					  : "use <postgresql> or <drbd> with replication=, or run a single server on shared storage");
+}
+
 static void check_replication(const struct use *u, const struct clu_node *service)
 {
 	for (const char *const *action = clu_res_replica_actions; *action; action++) {
-		const struct clu_node *a = clu_node_path(clu_conf_root(u->metadata), "actions/action");
-
-		while (a && strcmp(ccsd_text(a, "name"), *action) != 0)
-			a = clu_node_next(a, "action");
-		if (a)
+		if (has_action(u, *action))
 			continue;
 		ccsd_found(u->r->f, u->r->refuse, "replication", service, "replication",
 			"service \"%.80s\" with replication=: the agent %.80s lacks the action %s; use an agent that replicates, or "
@@ -212,6 +230,8 @@ void ccsd_refs_resource_params(struct ccsd_refs *r, const struct clu_node *n, co
 	u.metadata = ccsd_schema_metadata(r->schema, "resource", u.agent, NULL);
 	if (u.metadata && clu_node_attr(clu_node_parent(n), "replication") && clu_node_parent(clu_node_parent(n)) == r->rm)
 		check_replication(&u, clu_node_parent(n));
+	else if (u.metadata)
+		check_promotion(&u, n, res);
 	if (!is_first_use(r, u.n))
 		return;
 	if (u.is_ocf)
@@ -228,7 +248,7 @@ void ccsd_refs_resource_params(struct ccsd_refs *r, const struct clu_node *n, co
 static bool is_of_fenced(const char *attr)
 {
 	static const char *const own[] = { "name", "agent", "agent_timeout", "action", "option", "nodename", "port", "plug",
-		"delay", "ADDARGS", NULL };
+		"delay", "fabric", "ADDARGS", NULL };
 
 	for (const char *const *name = own; *name; name++)
 		if (!strcmp(*name, attr))

@@ -73,12 +73,15 @@ void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, service
 /* Part of the above, for one service. Returns how many services rgmanager makes of it. */
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n);
 unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n); /* that may run the service */
+const struct clu_node *ccsd_restricted_domain(const struct ccsd_refs *r, const struct clu_node *n); /* NULL: none */
+void ccsd_refs_capacity(struct ccsd_refs *r);	/* after ccsd_refs_rm() */
 void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service);
 void ccsd_refuse_instances(struct ccsd_refs *r, const struct clu_node *service, const struct clu_node *resource);
 
 /* ccsd_refs_resource.c. n: a service, or an element in one. */
 struct clu_res ccsd_resource(const struct ccsd_refs *r, const struct clu_node *n);	/* follows a reference */
 const struct ccsd_elem *ccsd_resource_grammar(const struct ccsd_refs *r, const struct clu_node *n);	/* NULL: a site's type */
+const struct clu_node *ccsd_service_of(const struct ccsd_refs *r, const struct clu_node *n);
 bool ccsd_is_resource(const struct ccsd_refs *r, const struct clu_node *n);	/* no part of one, as <action> is */
 void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n);	/* with all below it */
 

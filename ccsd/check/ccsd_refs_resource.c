@@ -5,6 +5,8 @@
 #include "ccsd_refs_priv.h"
 #include "clu_instances.h"
 
+#define GFS2_CLUSTER_NAME_BYTES 32
+
 struct clu_res ccsd_resource(const struct ccsd_refs *r, const struct clu_node *n)
 {
 	const struct clu_node *def = NULL;
@@ -32,7 +34,7 @@ bool ccsd_is_resource(const struct ccsd_refs *r, const struct clu_node *n)
 	return e ? ccsd_elem_primary(e) != NULL : strcmp(clu_node_name(n), "action") != 0;
 }
 
-static const struct clu_node *service_of(const struct ccsd_refs *r, const struct clu_node *n)
+const struct clu_node *ccsd_service_of(const struct ccsd_refs *r, const struct clu_node *n)
 {
 	while (clu_node_parent(n) != r->rm)
 		n = clu_node_parent(n);
@@ -59,7 +61,7 @@ static bool check_pair(struct ccsd_refs *r, const struct clu_node *n, const stru
 {
 	struct clu_res other;
 
-	if (!first || service_of(r, first) == service_of(r, n))
+	if (!first || ccsd_service_of(r, first) == ccsd_service_of(r, n))
 		return false;
 	other = ccsd_resource(r, first);
 	if (!clu_res_conflict(res, &other))
@@ -69,7 +71,7 @@ static bool check_pair(struct ccsd_refs *r, const struct clu_node *n, const stru
 			"%s=\"%.80s\" in <%s>: service \"%.80s\" has it too, as the <%s> in line %d, and it must be active on one "
 			"node only; keep it in one service, and give the other with= on that one",
 			res->type->attrs[CLU_RES_SUBJECT], clu_res_value(res, CLU_RES_SUBJECT), clu_node_name(n),
-			ccsd_text(service_of(r, first), "name"), clu_node_name(first), clu_node_line(first));
+			ccsd_text(ccsd_service_of(r, first), "name"), clu_node_name(first), clu_node_line(first));
 	return true;
 }
 
@@ -100,8 +102,40 @@ static void check_instances(struct ccsd_refs *r, const struct clu_node *n, const
 {
 	const struct clu_res plain = clu_res_of(res->def, NULL);
 
-	if (clu_instances_wanted(service_of(r, n)) && clu_res_is_exclusive(res) && !clu_res_forbids_instances(&plain))
-		ccsd_refuse_instances(r, service_of(r, n), n);
+	if (clu_instances_wanted(ccsd_service_of(r, n)) && clu_res_is_exclusive(res) && !clu_res_forbids_instances(&plain))
+		ccsd_refuse_instances(r, ccsd_service_of(r, n), n);
+}
+
+/* The failure of an independent subtree is not one of its service. */
+static void check_on_failure(struct ccsd_refs *r, const struct clu_node *n, const struct clu_res *res)
+{
+	if (strcmp(ccsd_text(n, "__on_failure"), "fence") != 0 && strcmp(ccsd_text(res->def, "__on_failure"), "fence") != 0)
+		return;
+	if (clu_node_attr(n, "replication") || clu_node_attr(clu_node_parent(n), "replication"))
+		ccsd_found(r->f, r->refuse, "on-failure", n, "__on_failure",
+			"__on_failure=\"fence\" in <%.60s>: a replicated resource that fails is replaced by its standby, without "
+			"fencing; remove the attribute, or put it on a nested resource",
+			clu_node_name(n));
+	for (const struct clu_node *k = n; clu_node_parent(k) != r->rm; k = clu_node_parent(k)) {
+		if (!clu_node_attr(k, "__independent_subtree") || !clu_res_truth(ccsd_text(k, "__independent_subtree")))
+			continue;
+		ccsd_found(r->f, r->refuse, "on-failure", n, "__on_failure",
+			"__on_failure=\"fence\" in <%.60s>: __independent_subtree in line %d keeps its failure from the service, so "
+			"no node would be fenced; remove one of them",
+			clu_node_name(n), clu_node_line(k));
+		return;
+	}
+}
+
+static void check_gfs2(struct ccsd_refs *r, const struct clu_node *n, const struct clu_res *res)
+{
+	const char *fstype = clu_res_attr(res, "fstype");
+
+	if (strlen(ccsd_text(r->root, "name")) > GFS2_CLUSTER_NAME_BYTES &&
+		(fstype ? !strcmp(fstype, "gfs2") : clu_res_has(res, CLU_RES_CLUSTERED)))
+		ccsd_found(r->f, CCSD_WARNING, "range", n, NULL,
+			"<%.60s> mounts GFS2, and mkfs.gfs2 takes no cluster name of more than %d bytes; shorten the cluster's name",
+			clu_node_name(n), GFS2_CLUSTER_NAME_BYTES);
 }
 
 void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n)
@@ -110,6 +144,8 @@ void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n)
 	char identity[CLU_RES_IDENTITY_MAX];
 
 	ccsd_refs_resource_params(r, n, &res);
+	check_on_failure(r, n, &res);
+	check_gfs2(r, n, &res);
 	if (clu_res_has(&res, CLU_RES_ONE_NODE) && clu_res_identity(&res, identity)) {
 		check_identity(r, n, &res, identity);
 		check_node_address(r, n, &res, identity);

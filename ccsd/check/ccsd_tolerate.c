@@ -37,11 +37,11 @@ static bool stops_start(const char *id)
  */
 static bool is_about_new_name(const struct ccsd_finding *p)
 {
-	static const char *const elements[] = { "ccsd", "gnbd", "qdevice", "router", "track", "virtual", NULL };
+	static const char *const elements[] = { "ccsd", "environment", "gnbd", "qdevice", "router", "track", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
 		"health_gateway", "health_interval", "instances", "maintenance", "on_stop_failure", "persistent_states",
 		"preflight_interval", "two_node_boot_wait", "two_node_delay", "two_node_winner", "with_mode", "max_lag",
-		"replication", "standby_of", NULL };
+		"replication", "standby_of", "__on_failure", "fabric", NULL };
 
 	for (const struct clu_node *n = p->node; n && clu_node_parent(n); n = clu_node_parent(n))
 		if (is_among(clu_node_name(n), elements) || clu_res_element_has(clu_node_name(n), CLU_RES_SINCE_HAWSER))

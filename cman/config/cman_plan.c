@@ -111,7 +111,7 @@ static void plan_identity(struct maker *m)
 		      "letters or digits",
 		      CMAN_CLUSTER_NAME_MAX);
 	else if (strlen(name) > CMAN_CLUSTER_NAME_MAX)
-		fault(m, root, "cluster/@name: \"%.40s\" is longer than %d bytes: tools cannot hold it; shorten it",
+		fault(m, root, "cluster/@name: \"%.40s\" is longer than %d bytes, the limit of the kernel's DLM; shorten it",
 		      name, CMAN_CLUSTER_NAME_MAX);
 	p->cluster_name = name;
 	p->config_version = clu_conf_version(m->in->conf);

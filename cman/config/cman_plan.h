@@ -19,7 +19,7 @@
 #define CMAN_MAX_NODES 64
 #define CMAN_MAX_LINKS 8		/* corosync's limit */
 #define CMAN_ADDR_LEN 64
-#define CMAN_CLUSTER_NAME_MAX 15	/* bytes; the limit of libcman's structures */
+#define CMAN_CLUSTER_NAME_MAX 63	/* bytes; the limit of the kernel's DLM */
 #define CMAN_NODE_NAME_MAX 255
 #define CMAN_OVER_TEXT 400	/* bytes of cman_over_pack's text with the NUL; a line of corosync.conf may have 511 */
 #define CMAN_ARBITER_LEN 320

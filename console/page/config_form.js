@@ -24,7 +24,8 @@ const TITLES = {
   apache: "Apache", nginx: "nginx", postgresql: "PostgreSQL", mysql: "MySQL", mariadb: "MariaDB", samba: "Samba", systemd: "systemd unit",
   lvm: "LVM volume", clusterfs: "Cluster file system", netfs: "Network file system", "bind-mount": "Bind mount", drbd: "DRBD device",
   nfsserver: "NFS server", nfsexport: "NFS export", nfsclient: "NFS clients", gnbd_export: "GNBD export", mdraid: "RAID array",
-  iscsi: "iSCSI session", named: "BIND", openldap: "OpenLDAP", tomcat: "Tomcat",
+  iscsi: "iSCSI session", named: "BIND", openldap: "OpenLDAP", tomcat: "Tomcat", environment: "Environment of agents",
+  variable: "Variable",
 };
 // What most services are made of. "Add" lists these first.
 const COMMON = ["service", "ip", "fs", "lvm", "systemd", "script"];

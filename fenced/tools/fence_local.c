@@ -212,8 +212,8 @@ enum fence_error fence_local_run(struct fence_local *l, const struct fence_step 
 {
 	static const char masked[] = "=" CLU_SECRET_MASK "\n";
 	char path[PATH_MAX];
-	const char *argv[] = { path, NULL }, *env[] = { NULL };
-	struct clu_run run = { .id = 1, .argv = argv, .env = env, .input = s->input, .input_len = s->input_len };
+	const char *argv[] = { path, NULL };
+	struct clu_run run = { .id = 1, .argv = argv, .env = s->env, .input = s->input, .input_len = s->input_len };
 
 	if (!fence_local_find(l, s, path, sizeof(path)))
 		return s->error ? s->error : FE_AGENT_FORK;

@@ -197,6 +197,32 @@ static const struct clu_node *definition(const struct clu_node *xml, const char 
 	return NULL;
 }
 
+static bool is_off(const char *value)
+{
+	return value && (says(value, "0") || says(value, "no") || says(value, "off") || says(value, "false"));
+}
+
+/* The agent is known as one for power, or not at all, and a parameter says that it only closes a path. */
+static bool is_made_a_fabric(const struct fence_device *d)
+{
+	const char *declared = fence_device_param(d, "fabric"), *network = fence_device_param(d, "network_fencing");
+	enum fence_agent_kind kind = d->traits.kind;
+
+	return ((declared && !is_off(declared)) || (network && !is_off(network))) &&
+	       (kind == FENCE_AGENT_UNKNOWN || kind == FENCE_AGENT_SUPPLY || kind == FENCE_AGENT_MACHINE);
+}
+
+/* Its own default may be "reboot", which would open the path again while the node runs. */
+static void make_fabric(struct fence_device *d)
+{
+	d->traits.kind = FENCE_AGENT_FABRIC;
+	d->forced_off = d->verb == FENCE_VERB_DEFAULT || d->verb == FENCE_VERB_REBOOT;
+	if (d->forced_off) {
+		d->action = "off";
+		d->verb = FENCE_VERB_OFF;
+	}
+}
+
 void fence_device_read(struct fence_device *d, const struct clu_node *xml, const struct fence_catalog *catalog)
 {
 	const char *address;
@@ -207,6 +233,8 @@ void fence_device_read(struct fence_device *d, const struct clu_node *xml, const
 	d->traits = fence_traits_of(catalog, d->agent ? d->agent : "");
 	d->action = fence_device_param(d, "action");
 	d->verb = verb_of(d->action);
+	if (is_made_a_fabric(d) || d->traits.flags & FENCE_REBOOT_REOPENS)
+		make_fabric(d);
 	address = fence_device_param(d, "ipaddr");
 	d->channel = mix(CLU_FNV64_BASIS, address ? address : d->name);
 	if (address)
@@ -229,18 +257,14 @@ static bool only_prints(const struct fence_device *d, const char *written, const
 	return !strcmp(written, "help") || (!strcmp(written, "version") && is_flag);
 }
 
-static bool is_off(const char *value)
-{
-	return value && (says(value, "0") || says(value, "no") || says(value, "off") || says(value, "false"));
-}
-
 /*
  * The distribution's agents take these flags as on whenever they are given, also as "0". Other flags are passed as written:
  * lanplus="0" and ssl="0" can switch a default off.
  */
 static bool is_unsafe_off(const struct fence_device *d, const char *written)
 {
-	static const char *const flags[] = { "missing_as_off", "ssl_insecure", "insecure", "notls", "tls1.0", NULL };
+	static const char *const flags[] = { "missing_as_off", "ssl_insecure", "insecure", "notls", "tls1.0",
+		"network_fencing", NULL };
 	char name[32];
 
 	snprintf(name, sizeof(name), "%s", written);
@@ -260,7 +284,8 @@ static bool append_attrs(const struct fence_device *d, const struct clu_node *n,
 		struct spelling s = spelling_of(written, value);
 		bool replaced = action && !strcmp(s.name, "action");
 
-		if (!strcmp(written, "name") || !strcmp(written, "agent_timeout") || only_prints(d, written, value))
+		if (!strcmp(written, "name") || !strcmp(written, "agent_timeout") || !strcmp(written, "fabric") ||
+			only_prints(d, written, value))
 			continue;
 		if (strpbrk(value, "\r\n"))
 			return false;
@@ -277,7 +302,7 @@ static bool append_attrs(const struct fence_device *d, const struct clu_node *n,
 /* The order is the historical one, and agents let the last line win. An action that is not passed as written comes last. */
 bool fence_device_input(const struct fence_device *d, const char *node, const char *action, struct clu_buf *ret)
 {
-	if (!action && (value_in(d->xml, "action", true) || value_in(d->def, "action", true)))
+	if (!action && (d->forced_off || value_in(d->xml, "action", true) || value_in(d->def, "action", true)))
 		action = d->action;
 	if (!append_attrs(d, d->xml, action, ret))
 		return false;

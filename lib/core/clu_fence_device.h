@@ -22,6 +22,7 @@ struct fence_device {
 	struct fence_traits traits;
 	const char *action; /* as written; NULL when absent */
 	enum fence_verb verb;
+	bool forced_off; /* a fabric that gets "off" in place of a reboot */
 	uint64_t target; /* equal for two that address the same outlet, port, key or machine */
 	uint64_t channel; /* equal for two that log in to the same box; 0: any number may run at once */
 };

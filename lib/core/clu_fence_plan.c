@@ -13,6 +13,7 @@
 
 /* One method while it is built. */
 struct builder {
+	const char *const *env;
 	const struct fence_plan_options *o;
 	const struct clu_node *node;
 	struct fence_method *m;
@@ -168,6 +169,7 @@ static struct fence_step *add_step_for(struct builder *b, const struct fence_dev
 	struct clu_buf input = CLU_BUF_INIT;
 
 	*s = (struct fence_step){ .device = d->name, .agent = d->agent, .xml = d->xml, .def = d->def, .traits = d->traits };
+	s->env = b->env;
 	s->target = d->target;
 	s->channel = d->channel;
 	s->action = action ? action : shown_action(d);
@@ -489,7 +491,8 @@ int fence_plan_of(const struct clu_node *clusternode, const struct fence_plan_op
 	if (!p)
 		return -ENOMEM;
 	p->methods = calloc(FENCE_MAX_METHODS, sizeof(*p->methods));
-	r = p->methods ? add_methods(p, &b) : -ENOMEM;
+	b.env = (const char *const *)p->env.list;
+	r = p->methods && clu_environment_read(clusternode, &p->env) == 0 ? add_methods(p, &b) : -ENOMEM;
 	if (r < 0) {
 		fence_plan_free(p);
 		return r;
@@ -531,6 +534,7 @@ struct fence_plan *fence_plan_free(struct fence_plan *p)
 		free(p->methods[i].steps);
 	}
 	free(p->methods);
+	clu_environment_free(&p->env);
 	clu_conf_unref(p->conf);
 	free(p);
 	return NULL;

@@ -8,6 +8,7 @@
 #ifndef CLU_FENCE_PLAN_H
 #define CLU_FENCE_PLAN_H
 
+#include "clu_environment.h"
 #include "clu_fence_device.h"
 
 #define FENCE_MAX_METHODS 16
@@ -61,6 +62,7 @@ struct fence_step {
 	const char *action; /* NULL: the default of an unknown agent */
 	char *input; /* may hold secrets: never logged, wiped by fence_plan_free */
 	size_t input_len;
+	const char *const *env; /* the plan's */
 	uint32_t deadline_ms;
 	bool delayed; /* the agent is told to wait before it acts */
 	unsigned cuts; /* of enum fence_cuts; 0 for a condition and a restore */
@@ -86,6 +88,7 @@ struct fence_plan {
 	struct clu_conf *conf; /* held; NULL from fence_plan_of() */
 	struct fence_method *methods; /* unfence: without names */
 	unsigned n_methods;
+	struct clu_environment env;
 };
 
 struct fence_plan_options {

@@ -35,6 +35,7 @@ static const struct {
 	/* A transient guest is gone after "off". */
 	{ { FENCE_AGENT_MACHINE, FENCE_WHOLE_REBOOT | FENCE_OLD_NAMES, 30 }, "virt xvm" },
 	{ { FENCE_AGENT_FABRIC, FENCE_NEEDS_PORT | FENCE_AUTOMATIC, 0 }, "brocade cisco_mds compute ifmib sanbox2" },
+	{ { FENCE_AGENT_FABRIC, FENCE_NEEDS_PORT | FENCE_REBOOT_REOPENS, 0 }, "aws_vpc_net" },
 	{ { FENCE_AGENT_FABRIC, FENCE_OLD_NAMES | FENCE_NO_STATUS, 0 }, "mcdata vixel" },
 	{ { FENCE_AGENT_FABRIC, FENCE_AUTOMATIC | FENCE_RESERVATION | FENCE_BY_NAME, 0 }, "scsi" },
 	{ { FENCE_AGENT_FABRIC, FENCE_AUTOMATIC | FENCE_RESERVATION, 0 }, "mpath" },

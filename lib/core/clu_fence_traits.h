@@ -29,6 +29,7 @@ enum fence_trait {
 	FENCE_RESERVATION = 1 << 5, /* "off" succeeds on a disk that nobody has reserved */
 	FENCE_OLD_NAMES = 1 << 6, /* may read the old spellings of parameters */
 	FENCE_REBOOT_IS_OFF = 1 << 7,
+	FENCE_REBOOT_REOPENS = 1 << 8, /* a fabric whose default action is "off" and then "on" */
 };
 
 struct fence_traits {

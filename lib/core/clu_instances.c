@@ -29,26 +29,30 @@ unsigned clu_instances_wanted(const struct clu_node *service)
 	return n <= CLU_MAX_NODES ? n : 0;
 }
 
-static bool needs_one_node(const struct clu_node *def)
+static bool needs_one_node(const struct clu_node *def, bool allow_local)
 {
 	const struct clu_res res = clu_res_of(def, NULL);
 
-	return clu_res_forbids_instances(&res);
+	return clu_res_forbids_instances(&res) && !(allow_local && clu_res_is_node_local(&res));
 }
 
-static const struct clu_node *find_obstacle(const struct clu_node *resources, const struct clu_node *parent, unsigned depth)
+static const struct clu_node *find_obstacle(const struct clu_node *resources, const struct clu_node *parent, bool allow_local,
+	unsigned depth)
 {
 	const struct clu_node *found = NULL;
 
 	for (const struct clu_node *x = clu_node_child(parent, NULL); x && !found && depth < MAX_DEPTH;
 		x = clu_node_next(x, NULL))
-		found = needs_one_node(clu_res_definition(resources, x)) ? x : find_obstacle(resources, x, depth + 1);
+		if (needs_one_node(clu_res_definition(resources, x), allow_local))
+			found = x;
+		else
+			found = find_obstacle(resources, x, allow_local, depth + 1);
 	return found;
 }
 
-const struct clu_node *clu_instances_obstacle(const struct clu_node *service)
+const struct clu_node *clu_instances_obstacle(const struct clu_node *service, bool allow_local)
 {
-	return find_obstacle(clu_node_child(clu_node_parent(service), "resources"), service, 0);
+	return find_obstacle(clu_node_child(clu_node_parent(service), "resources"), service, allow_local, 0);
 }
 
 bool clu_instance_name(const char *service, uint32_t nodeid, char *ret, size_t size)

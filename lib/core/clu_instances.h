@@ -11,8 +11,11 @@
 /* How many instances the element asks for. "all" is CLU_MAX_NODES. 0: the attribute is absent or has no such value. */
 unsigned clu_instances_wanted(const struct clu_node *service);
 
-/* The first resource below a service of <rm> that must be active on one node only; NULL: there is none. */
-const struct clu_node *clu_instances_obstacle(const struct clu_node *service);
+/*
+ * The first resource below a service of <rm> that must be active on one node only; NULL: there is none.
+ * COMPAT: release 1.0.0 has no allow_local, see clu_res_is_node_local().
+ */
+const struct clu_node *clu_instances_obstacle(const struct clu_node *service, bool allow_local);
 
 /* false: the name does not fit. */
 bool clu_instance_name(const char *service, uint32_t nodeid, char *ret, size_t size);

@@ -96,6 +96,11 @@ static bool has_option(const struct clu_res *r, const char *option)
 	return has_word(clu_res_attr(r, "options"), ",", option, strlen(option));
 }
 
+static bool is_bound(const struct clu_res *r)
+{
+	return has_option(r, "bind") || has_option(r, "rbind");
+}
+
 static bool is_in_space(const struct clu_res *r, const char *space)
 {
 	return r->type->space && !strcmp(r->type->space, space);
@@ -106,7 +111,7 @@ const char *clu_res_device(const struct clu_res *r)
 {
 	const char *source = is_in_space(r, "fs") ? clu_res_value(r, CLU_RES_SUBJECT) : NULL;
 
-	if (!source || !strpbrk(source, "/=-") || has_option(r, "bind") || has_option(r, "rbind"))
+	if (!source || !strpbrk(source, "/=-") || is_bound(r))
 		return NULL;
 	return (*source != '/' && strstr(source, ":/")) || (after(source, "//") && !after(source, "//dev/")) ? NULL : source;
 }
@@ -297,6 +302,13 @@ bool clu_res_conflict(const struct clu_res *a, const struct clu_res *b)
 	if (clu_res_is(a, CLU_RES_ADDRESS))
 		return clu_res_is_exclusive(a) && clu_res_is_exclusive(b);
 	return (clu_res_is_exclusive(a) || clu_res_is_exclusive(b)) && !(clu_res_is_read_only(a) && clu_res_is_read_only(b));
+}
+
+bool clu_res_is_node_local(const struct clu_res *r)
+{
+	if (strcmp(clu_node_name(r->def), CLU_RES_OCF) != 0)
+		return false;
+	return clu_res_is(r, CLU_RES_ADDRESS) ? !clu_res_is_exclusive(r) : clu_res_has(r, CLU_RES_ANY_FSTYPE) && is_bound(r);
 }
 
 /* Instances mount on all nodes at once, so an unknown fstype counts as a local one. */

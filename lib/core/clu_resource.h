@@ -125,8 +125,12 @@ bool clu_res_is_exclusive(const struct clu_res *r);
 bool clu_res_is_read_only(const struct clu_res *r); /* a mount with the option ro */
 /* Of two resources whose identities overlap: must they not be active on two nodes at once? */
 bool clu_res_conflict(const struct clu_res *a, const struct clu_res *b);
-/* rgmanager runs a service with this resource once, whatever instances= says. */
+/* rgmanager runs a service with this resource once, whatever instances= says, unless the resource is node-local. */
 bool clu_res_forbids_instances(const struct clu_res *r);
+/* An <ocf> of which each node has its own, although its type is exclusive: an address on lo, a bind mount. */
+bool clu_res_is_node_local(const struct clu_res *r);
+/* Its agent can be promoted, and with these parameters also runs a complete server without that. */
+bool clu_res_runs_unpromoted(const struct clu_res *r);
 
 /* Does the document show that r needs base: its device is a volume of base, or one of its paths is on base's mount? */
 bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base);

@@ -136,6 +136,28 @@ static const struct clu_res_type *find(const struct clu_res_type *table, const c
 	return NULL;
 }
 
+bool clu_res_runs_unpromoted(const struct clu_res *r)
+{
+	static const struct {
+		const char *agent, *replicates; /* the parameter that asks for replication; NULL: none does */
+	} agents[] = {
+		{ "pgsql", "rep_mode" },
+		{ "mysql", "replication_user" },
+		{ "redis", NULL },
+		{ "db2", NULL },
+		{ "SAPInstance", "ERS_InstanceName" },
+	};
+	const char *agent = clu_node_attr(r->def, "type");
+
+	for (size_t i = 0; agent && i < sizeof(agents) / sizeof(agents[0]); i++) {
+		const char *value = agents[i].replicates ? clu_res_attr(r, agents[i].replicates) : NULL;
+
+		if (!strcmp(agents[i].agent, agent))
+			return !value || !*value || !strcmp(value, "none");
+	}
+	return false;
+}
+
 const struct clu_res_type *clu_res_type(const char *element, const char *agent)
 {
 	const struct clu_res_type *type = agent && !strcmp(element, CLU_RES_OCF) ? find(ocf_agents, agent) : NULL;

@@ -42,6 +42,8 @@ bool clu_secret_attr(const char *element, const char *attr)
 	/* The address of a webhook is its only credential at most services. */
 	if (ends_with(name, "_pass") || (element && !strcmp(element, "webhook") && !strcmp(name, "url")))
 		return true;
+	if (element && !strcmp(element, "variable") && !strcmp(name, "value"))
+		return true;
 	/* An API token for an agent; a time for corosync. */
 	return (!strcmp(name, "token") || ends_with(name, "_token")) && !(element && !strcmp(element, "totem"));
 }

@@ -303,6 +303,7 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		sim_promise_upgrade_stops_nothing(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "starting") == 0) {
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);
+		sim_promise_s7_start_has_room(w, node, a->u.note.object);
 		sim_promise_instances_placed(w, node, a->u.note.object);
 	}
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.from, "starting") == 0 &&
@@ -314,6 +315,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		sim_promise_s7_maintenance(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.stop_failure") == 0 && strcmp(a->u.note.to, "fencing") == 0)
 		sim_promise_s3_stop_failure(w, node, a);
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.check_failure") == 0 && strcmp(a->u.note.to, "fencing") == 0)
+		sim_promise_s3_check_failure(w, node, a->u.note.object);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.needed") == 0)
 		sim_promise_kept_for_dependent(w, a);
 	if (daemon == SIM_RGM)

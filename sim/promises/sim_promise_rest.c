@@ -268,6 +268,7 @@ static sim_nodes nodes_with_room(struct sim_world *w, struct rg *rg, const struc
 				room = false;
 		}
 		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid) &&
+			sim_demand_fits(&rg->cluster, s, rg->cluster.nodes[i].nodeid, must_give_way) &&
 			sim_instances_leave_room(&rg->cluster, s, rg->cluster.nodes[i].nodeid))
 			nodes |= SIM_BIT(sim_node_index(w, rg->cluster.nodes[i].nodeid));
 	}
@@ -377,8 +378,8 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	/* A failover domain that changes moves nothing else by itself. */
 	if (w->rm_changed)
 		return;
-	/* Nor where the best node has not all of its agents. */
-	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s))
+	/* Nor where the best node has not all of its agents, or may have had no room when it came. */
+	if (past.asked || p->demands || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s))
 		return;
 	/* Nor while a node of the domain lacks the instance that it depends on, or has a foreign copy. */
 	for (unsigned i = 0; i < d->n_nodes; i++)

@@ -184,6 +184,13 @@ void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
+/* sim_promise_capacity.c */
+typedef bool sim_gives_way_fn(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
+/* Beside the services that may be active on the node. gives_way may be NULL. */
+bool sim_demand_fits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, sim_gives_way_fn *gives_way);
+void sim_promise_s7_start_has_room(struct sim_world *w, unsigned node, const char *svc);
+void sim_promise_s3_check_failure(struct sim_world *w, unsigned node, const char *svc);
+
 struct rg_relation;
 bool sim_is_rule_for(const struct rg_relation *r, const char *service);	/* it is hard, and names the service */
 

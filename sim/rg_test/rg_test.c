@@ -181,9 +181,12 @@ static int load(const char *path, struct rg_loaded *ret)
 		ret->in_order[i] = i;
 	if (r == 0)
 		qsort_r(ret->in_order, ret->rm->n_policies, sizeof(*ret->in_order), by_place, ret->rm);
-	for (unsigned i = 0; r == 0 && i < ret->rm->n_policies; i++)
+	for (unsigned i = 0; r == 0 && i < ret->rm->n_policies; i++) {
 		if (rg_tree_build(&ret->rm->policies[i], &reg, &ret->roots[i], &findings, &gaps) == -ENOMEM)
 			r = -ENOMEM;
+		else if (ret->roots[i])
+			rg_tree_set_origin(ret->roots[i], conf, ret->rm->policies[i].name);
+	}
 	fprintf(stderr, "Loaded %u resource rules\n%s", loading.n, clu_buf_text(&findings));
 	fputs(clu_buf_text(&plain), stdout);
 	clu_buf_free(&findings);

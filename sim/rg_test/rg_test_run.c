@@ -37,13 +37,16 @@ static int run_agent(const struct rg_inst *i, const struct rg_meta_action *a, bo
 	struct rg_agent_env env;
 	struct clu_run run = { .id = 1, .argv = argv, .deadline_ms = rg_agent_deadline_ms(i, a, check),
 		.name = i->key };
+	const struct rg_inst *root = i;
 	int code = 255;
 
+	while (root->parent)
+		root = root->parent;
 	rg_agent_argv(i, a, target, argv);
 	/* What it starts runs on when rg_test has ended. */
 	if (children && !check && clu_children_keep_output(children, "rgmanager") < 0)
 		printf("hawser-output cannot be run: what %s leaves running ends when it writes to its standard output\n", i->key);
-	if (children && rg_agent_env_fill(&env, i, a, 0) == 0) {
+	if (children && rg_agent_env_fill(&env, root->conf, i, a, 0) == 0) {
 		run.env = rg_agent_env_list(&env);
 		clu_children_run(children, &run);
 		qb_loop_run(r.loop);

@@ -30,7 +30,7 @@ expect 1 "timeout is only appropriate with wait" leave -t 5
 expect 1 "remove and force are only appropriate with leave" status force
 expect 1 "-2 needs -e 1" join -2
 expect 1 "-2 needs -e 1" join -2 -e 2
-expect 1 'cluster name "a234567890123456" is longer' join -c a234567890123456
+expect 1 'cluster name "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa1234567890" is longer' join -c aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa1234567890
 expect 1 'votes "-1": must be a number' join -v -1
 expect 1 'votes "1x": must be a number' join -v 1x
 expect 1 'port "0": must be' join -p 0

@@ -22,8 +22,9 @@ END
 	chmod +x "$tmp/libexec/$1"
 }
 agent resource/hawser/Filesystem '<parameter name="device" required="1"/><parameter name="directory"/><parameter name="fstype"/>
+<parameter name="options"/>
 <parameter name="force_unmount"><longdesc>Or "safe".</longdesc><content type="boolean" default="true"/></parameter>'
-agent resource/hawser/IPaddr2 '<parameter name="ip" unique="1"/>'
+agent resource/hawser/IPaddr2 '<parameter name="ip" unique="1"/><parameter name="nic"/>'
 agent resource/shop '<parameter name="name" primary="1"/><parameter name="port" required="1"/>'
 agent fence/fence_site '<parameter name="ip" required="1" obsoletes="ipaddr"/><parameter name="passwd2"/>
 <parameter name="method"><content type="select"><option value="onoff"/><option value="cycle"/></content></parameter>'
@@ -121,6 +122,23 @@ conf "$ocf __instance='data'/>"
 ./ccs_tool put -C - <<<"<service name='s1'>$ocf fstype='xfs'/></service>"
 expect 0 '' ./rg_test test "$HAWSER_CONF" start service s1
 has "$tmp/env" 'INSTANCE=data$' 'fstype=xfs$'
+
+# What sites with Pacemaker need.
+agent resource/hawser/pgsql '<parameter name="rep_mode"/>'
+agent resource/hawser/galera ''
+sed -i 's|<actions>|&<action name="promote"/>|' "$tmp"/libexec/resource/hawser/{pgsql,galera}
+pgsql='<ocf provider="hawser" type="pgsql" name="p"'
+finds 0 'warning: <ocf> "g": the agent ocf:hawser:galera would be started and never promoted' "<ocf provider='hawser' type='galera' name='g'/>"
+finds 0 'never promoted' "$pgsql rep_mode='sync'/>"
+of_service='instances="all"' finds 0 'never promoted' "$pgsql/>"
+conf "$pgsql/>"
+expect 1 '' grep 'never promoted' <(./ccs_config_validate -f "$HAWSER_CONF" 2>&1)
+of_service='instances="all"' finds 0 validates "${vip%/>} nic='lo'/>$ocf options='bind'/>"
+of_service='instances="all"' finds 3 'active on one node only' "${vip%/>} nic='eth0'/>"
+of_service='instances="1"' conf "$pgsql/>"
+sed -i 's|<rm>|<environment><variable name="https_proxy" value="http://p:1"/></environment>&|' "$HAWSER_CONF"
+expect 0 '' ./rg_test test "$HAWSER_CONF" start service s1
+has "$tmp/env" '^https_proxy=http://p:1$' 'CRM_meta_clone_max=1$'
 
 # restarts COUNT OLD NEW
 restarts() {

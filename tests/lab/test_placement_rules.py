@@ -104,3 +104,38 @@ def test_a_failed_stop_gets_its_node_fenced_unless_the_service_is_disabled():
         cluster.wait_service("service:db", owner=other.name, node=other)
         assert len(stuck.bmc.offs()) == 1 and not other.bmc.offs()
         assert stuck.bmc.offs()[0] < float(other.read("/run/witness-db"))
+
+
+LONG_NAME = "postgres-cluster-of-the-accounting-department-in-the-north-wing"
+RANKED = """<service name="db" demand="cpu=3" priority="1">
+<script name="db" file="/etc/cluster/witness-db" __on_failure="fence"><action name="status" interval="1"/>
+</script></service>
+<service name="web" demand="cpu=2" priority="2"><script name="web" file="/etc/cluster/witness-web"/></service>"""
+NOTES_PROXY = '#!/bin/sh\necho "$https_proxy" >>/run/proxy-%s\n'
+
+
+def test_a_failed_check_gets_its_node_fenced_and_the_worse_priority_gives_way():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=RANKED)
+    conf = conf.replace('name="lab"', 'name="%s"' % LONG_NAME)
+    conf = conf.replace("<clusternode ", '<clusternode capacity="cpu=4" ')
+    conf = conf.replace("<rm", '<environment><variable name="https_proxy" value="http://proxy"/></environment><rm')
+    conf = conf.replace('<device name="bmc', '<device name="note" action="status"/><device name="bmc')
+    conf = conf.replace("<fencedevices>", '<fencedevices><fencedevice name="note" agent="/etc/cluster/note"/>')
+    cluster = lab_cluster.make(2, conf, scripts=["db", "web"], boot_delay=3600)
+    with cluster.lab:
+        for node in cluster.lab.nodes:
+            node.write("/etc/cluster/note", NOTES_PROXY % "fence", 0o755)
+            node.write("/etc/cluster/witness-db", NOTES_PROXY % "db" + 'exec /etc/cluster/real-db "$1"\n', 0o755)
+            node.write("/etc/cluster/real-db", lab_conf.WITNESS % {"name": "db"}, 0o755)
+        cluster.start()
+        failing = cluster.lab.node(cluster.wait_service("service:db").owner)
+        other = cluster.lab.node(cluster.wait_service("service:web").owner)
+        assert len(LONG_NAME) == 63 and LONG_NAME in other.run("cman_tool", "status").out
+        assert "has cpu=1 free, and it needs 2" in other.run("clusvcadm", "--why", "web").out
+        assert "(demand=)" in other.run("clustat", "--survival").out
+        os.unlink(failing.path("/run/witness-db"))
+        cluster.wait_service("service:db", owner=other.name, node=other)
+        assert len(failing.bmc.offs()) == 1 and not other.bmc.offs()
+        assert not os.path.exists(other.path("/run/witness-web"))
+        assert set(other.read("/run/proxy-db").splitlines()) == {"http://proxy"}
+        assert "http://proxy" in other.read("/run/proxy-fence")

@@ -58,11 +58,10 @@ const struct fence_step *fdom_run_step(const struct fdom_run *r)
 uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *path)
 {
 	const char *argv[] = { path, NULL };
-	const char *env[] = { NULL };
 	struct clu_run run = {
 		.id = d->exec->next_child++,
 		.argv = argv,
-		.env = env,
+		.env = s->env,
 		.input = s->input,
 		.input_len = s->input_len,
 		.deadline_ms = s->deadline_ms,
@@ -74,8 +73,8 @@ uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *
 
 uint64_t fdom_status_agent(struct fdom *d, const struct fence_step *s, const char *path)
 {
-	const char *argv[] = { path, NULL }, *env[] = { NULL };
-	struct clu_run run = { .argv = argv, .env = env, .input = s->input, .input_len = s->input_len };
+	const char *argv[] = { path, NULL };
+	struct clu_run run = { .argv = argv, .env = s->env, .input = s->input, .input_len = s->input_len };
 
 	run.id = d->exec->next_child++;
 	run.deadline_ms = s->deadline_ms;

@@ -40,8 +40,8 @@ static bool would_be_master(const struct fdom *d)
 static void start_gated(struct fdom *d, uint32_t nodeid, const struct fence_step *s)
 {
 	char path[PATH_MAX];
-	const char *argv[] = { path, "--gated", NULL }, *env[] = { NULL };
-	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = s->deadline_ms, .gated = true };
+	const char *argv[] = { path, "--gated", NULL };
+	struct clu_run run = { .argv = argv, .env = s->env, .deadline_ms = s->deadline_ms, .gated = true };
 	uint32_t wait_ms = s->deadline_ms / 2 < LONGEST_MS ? s->deadline_ms / 2 : LONGEST_MS;
 
 	if (s->error || s->delayed || !s->cuts || d->opt.find_agent(s->agent, d->settings.agent_path, path, sizeof(path)) < 0 ||

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_environment.h"
+
 #define STRETCH 3
 #define LEAST_MS 120000u
 #define NO_HINT_MS 1800000u
@@ -105,6 +107,16 @@ static void add_origin(struct rg_agent_env *e, const char *path)
 	add(e, "", "OCF_RESOURCE_TYPE", type ? type + 1 : path);
 }
 
+/* To IPaddr2 a clone means CLUSTERIP, and Filesystem refuses one with a bind mount. */
+static void add_clone(struct rg_agent_env *e, const struct rg_inst *i)
+{
+	if (!i->instances || i->type->kind == CLU_RES_ADDRESS || i->type->kind == CLU_RES_MOUNT)
+		return;
+	add_number(e, "OCF_RESKEY_CRM_meta_clone_max", i->instances);
+	add_number(e, "OCF_RESKEY_CRM_meta_clone_node_max", 1);
+	add(e, "", "OCF_RESKEY_CRM_meta_globally_unique", "false");
+}
+
 /*
  * What a plain OCF agent expects beside its parameters. Agents make names of files and of other things from their
  * instance, which has neither a slash nor a colon (that is how Pacemaker numbers clones).
@@ -126,6 +138,8 @@ static void add_ocf(struct rg_agent_env *e, const struct rg_inst *i, const struc
 	/* Interval 0 marks a probe. In a recurring check, some agents repair the resource on the node that checks. */
 	if (!strcmp(a->name, "monitor"))
 		add_number(e, "OCF_RESKEY_CRM_meta_interval", i->state == RG_I_STOPPED ? 0 : a->interval_s * 1000);
+	if (!strcmp(i->meta->type, CLU_RES_OCF))
+		add_clone(e, i);
 	if (keeps_own_deadline(i, a))
 		add_number(e, "OCF_RESKEY_RGMANAGER_meta_deadline", usual_deadline_ms(i, a, false) / 1000);
 	add(e, "", "PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
@@ -167,12 +181,23 @@ static const char *value_for_agent(const struct rg_inst *i, unsigned k)
 	return clu_res_agent_spelling(i->values[k].value, about->def, about->boolean);
 }
 
-int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, unsigned others)
+static void add_environment(struct rg_agent_env *e, const struct clu_conf *conf)
 {
-	*e = (struct rg_agent_env){ .cap = i->meta->n_params + 28 };
+	struct clu_environment site;
+
+	e->nomem = clu_environment_read(conf ? clu_conf_root(conf) : NULL, &site) < 0 || e->nomem;
+	for (char **v = site.list; *v; v++)
+		e->list[e->n++] = *v;
+}
+
+int rg_agent_env_fill(struct rg_agent_env *e, const struct clu_conf *conf, const struct rg_inst *i,
+	const struct rg_meta_action *a, unsigned others)
+{
+	*e = (struct rg_agent_env){ .cap = i->meta->n_params + CLU_MAX_VARIABLES + 32 };
 	e->list = calloc(e->cap, sizeof(*e->list));
 	if (!e->list)
 		return -ENOMEM;
+	add_environment(e, conf);
 	for (unsigned k = 0; k < i->meta->n_params; k++)
 		if (i->values[k].value && !(i->meta->params[k].as && !*i->meta->params[k].as))
 			add(e, "OCF_RESKEY_", i->meta->params[k].as ? i->meta->params[k].as : i->values[k].name,

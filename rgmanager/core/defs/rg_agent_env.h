@@ -16,8 +16,12 @@ struct rg_agent_env {
 /* The command line of an action, ended by NULL. target: of a migration, else NULL. */
 void rg_agent_argv(const struct rg_inst *i, const struct rg_meta_action *a, const char *target, const char *ret[RG_AGENT_ARGV]);
 
-/* others: other instances of the same resource that are started on this node. 0 or -ENOMEM (nothing to free then). */
-int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, unsigned others);
+/*
+ * conf: its <environment> is added; may be NULL. others: other instances of the same resource that are started on this node.
+ * 0 or -ENOMEM (nothing to free then).
+ */
+int rg_agent_env_fill(struct rg_agent_env *e, const struct clu_conf *conf, const struct rg_inst *i,
+	const struct rg_meta_action *a, unsigned others);
 void rg_agent_env_add(struct rg_agent_env *e, const char *name, const char *value); /* OCF_RESKEY_RGMANAGER_name; may set nomem */
 const char *const *rg_agent_env_list(const struct rg_agent_env *e);
 void rg_agent_env_done(struct rg_agent_env *e);

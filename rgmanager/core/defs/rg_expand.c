@@ -161,6 +161,12 @@ int rg_rm_replace(struct rg_rm *rm, struct rg_policy *policies, unsigned n)
 
 int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings)
 {
+	for (struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies && version >= RG_LOCAL_INSTANCES_SINCE; p++)
+		if (p->local_instances) {
+			p->instances = p->local_instances;
+			p->local_instances = 0;
+			p->related = rm->instanced = true;
+		}
 	if (version >= RG_REPLICATION_SINCE && rm->replicated && rg_roles_split(rm, findings) < 0)
 		return -ENOMEM;
 	return version >= RG_INSTANCES_SINCE ? expand(rm, findings) : 0;

@@ -7,6 +7,8 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_ONLY_COPY] = 8,
 	[RG_F_LOST_ARE_OFF] = 8,
 	[RG_F_LEDGER] = 8,
+	[RG_F_CAPACITY] = 8,
+	[RG_F_CHECK_FENCES] = 8,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -12,6 +12,8 @@ enum rg_feature {
 	RG_F_ONLY_COPY, /* an enable names the first primary if the other copies are empty */
 	RG_F_LOST_ARE_OFF, /* a primary drops a standby that is off, while its fencing waits for a storage server */
 	RG_F_LEDGER, /* every entry of the ledger bars a start, in every spelling, and placement knows the holders */
+	RG_F_CAPACITY, /* demand= against capacity= */
+	RG_F_CHECK_FENCES, /* __on_failure="fence" */
 	RG_NFEATURES
 };
 

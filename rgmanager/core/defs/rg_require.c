@@ -202,7 +202,7 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 	return false;
 }
 
-void rg_require_probe(struct rg_requirements *r, const struct rg_policy *p, const struct rg_inst *i)
+void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, const struct rg_policy *p, const struct rg_inst *i)
 {
 	struct rg_meta_action probe = i->actions[i->checks[0]];
 	struct clu_buf arguments = CLU_BUF_INIT;
@@ -210,7 +210,7 @@ void rg_require_probe(struct rg_requirements *r, const struct rg_policy *p, cons
 	struct rg_agent_env env;
 
 	probe.interval_s = 0;
-	if (rg_agent_env_fill(&env, i, &probe, 0) < 0) {
+	if (rg_agent_env_fill(&env, conf, i, &probe, 0) < 0) {
 		r->error = -ENOMEM;
 		return;
 	}

@@ -35,7 +35,8 @@ void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const c
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
 /* And for every service. may_run: on this node. */
 void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run);
-void rg_require_probe(struct rg_requirements *r, const struct rg_policy *p, const struct rg_inst *i); /* i has a check */
+void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, const struct rg_policy *p,
+	const struct rg_inst *i); /* i has a check */
 void rg_require_key(struct rg_requirements *r, const char *path);
 void rg_requirements_free(struct rg_requirements *r); /* leaves it empty */
 

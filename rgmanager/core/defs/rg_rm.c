@@ -204,13 +204,34 @@ static void copy_attr(char *ret, size_t size, const struct clu_node *n, const ch
 static unsigned read_instances(const struct clu_node *c, const struct clu_node *d, struct clu_buf *findings)
 {
 	unsigned n = strcmp(clu_node_name(c), "service") ? 0 : clu_instances_wanted(d);
-	const struct clu_node *obstacle = n ? clu_instances_obstacle(c) : NULL;
+	const struct clu_node *obstacle = n ? clu_instances_obstacle(c, true) : NULL;
 
 	if (!obstacle)
 		return n;
 	finding(findings, obstacle, "resource type", clu_node_name(obstacle),
 		" is active on one node only, so instances= is ignored: move the resource to a service of its own");
 	return 0;
+}
+
+static void read_amounts(struct rg_rm *rm, const struct clu_node *x, const char *attr, struct clu_amounts *ret,
+	struct clu_buf *findings)
+{
+	const char *fault = clu_amounts_read(clu_node_attr(x, attr), &rm->quantities, ret);
+
+	if (fault)
+		clu_buf_printf(findings, "%s:%d: %s= is ignored: %s\n", clu_node_file(x), clu_node_line(x), attr, fault);
+}
+
+static void read_capacities(struct rg_rm *rm, struct clu_buf *findings)
+{
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	unsigned n = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES);
+
+	rm->n_capacities = n < CLU_MAX_NODES ? n : CLU_MAX_NODES;
+	for (unsigned i = 0; i < rm->n_capacities; i++) {
+		rm->capacities[i].nodeid = nodes[i].nodeid;
+		read_amounts(rm, nodes[i].xml, "capacity", &rm->capacities[i].amounts, findings);
+	}
 }
 
 static int by_text(const void *a, const void *b)
@@ -254,6 +275,11 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->stop_failure_fences = v && !strcmp(v, "fence");
 	memcpy(p->service, p->name, sizeof(p->service));
 	p->instances = read_instances(c, d, findings);
+	if (p->instances && clu_instances_obstacle(c, false)) {
+		p->local_instances = p->instances;
+		p->instances = 0;
+		rm->local_instances = true;
+	}
 	rm->instanced = rm->instanced || p->instances;
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
 	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
@@ -264,6 +290,8 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->restart_expire_s = rg_meta_seconds(clu_node_attr(d, "restart_expire_time"));
 	v = clu_node_attr(d, "priority");
 	p->priority = v ? (int)strtol(v, NULL, 10) : 0;
+	read_amounts(rm, d, "demand", &p->demand, findings);
+	p->demands = clu_amounts_any(&p->demand);
 	p->has_guest = has_element(c, is_guest, RG_MAX_DEPTH);
 	p->has_storage = has_element(c, rg_may_be_storage, RG_MAX_DEPTH);
 	rg_roles_read(rm, p, d);
@@ -353,6 +381,7 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 	rm->maintenance = rg_meta_yes(clu_node_attr(x, "maintenance"));
 	for (unsigned id = 0; id < RG_NPROBES; id++)
 		rg_probe_types[id].read(x, &rm->probes[id]);
+	read_capacities(rm, findings);
 	rm->defs = rg_defs_new(x);
 	if (!rm->defs || read_domains(rm, x, findings) < 0 || read_policies(rm, x, findings) < 0) {
 		rg_rm_free(rm);

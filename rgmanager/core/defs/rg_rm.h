@@ -7,6 +7,7 @@
 #ifndef RG_RM_H
 #define RG_RM_H
 
+#include "clu_capacity.h"
 #include "clu_conf.h"
 #include "clu_core.h"
 #include "clu_related.h"
@@ -17,6 +18,7 @@
 #define RG_MAX_SERVICES CLU_MAX_SERVICES
 #define RG_INSTANCES_SINCE 6 /* version of the protocol */
 #define RG_REPLICATION_SINCE 7
+#define RG_LOCAL_INSTANCES_SINCE 8 /* instances with node-local resources */
 
 /* replication= */
 enum rg_mode {
@@ -60,6 +62,7 @@ struct rg_policy {
 	bool restricted; /* its failover domain is */
 	uint32_t node; /* of an instance: the only one that runs it; 0: it is no instance */
 	unsigned instances; /* so many run at most; 0: the service has no instances= */
+	unsigned local_instances; /* becomes `instances` with RG_LOCAL_INSTANCES_SINCE */
 	char service[RG_NAME_MAX]; /* the name without an instance's node */
 	char domain[RG_NAME_MAX]; /* "" = none */
 	struct rg_relation depend, with, apart;
@@ -77,6 +80,8 @@ struct rg_policy {
 	uint64_t max_lag; /* in bytes: a standby that lags more does not join the set, and leaves it under RG_ASYNC */
 	const char *standby_of; /* NULL: the attribute is absent */
 	int priority;
+	bool demands; /* something */
+	struct clu_amounts demand;
 	unsigned place; /* in the document */
 	const struct clu_node *xml; /* the element below <rm> */
 	const struct rg_defs *defs; /* of the whole document */
@@ -95,6 +100,11 @@ struct rg_domain {
 	unsigned n_nodes;
 };
 
+struct rg_capacity {
+	uint32_t nodeid;
+	struct clu_amounts amounts;
+};
+
 struct rg_rm {
 	struct clu_conf *conf; /* held */
 	struct rg_defs *defs;
@@ -103,6 +113,7 @@ struct rg_rm {
 	bool ranked; /* a service has an exclusive rank above 1 */
 	bool colocated; /* a service has with= or apart= */
 	bool instanced; /* a service has instances= */
+	bool local_instances; /* a service has, or had before rg_rm_upgrade() */
 	bool replicated; /* a service has replication= */
 	bool windows; /* a failover domain has a failback window */
 	struct rg_probe probes[RG_NPROBES];
@@ -114,6 +125,9 @@ struct rg_rm {
 	const struct rg_policy **by_name; /* the same, for rg_rm_policy */
 	struct rg_domain *domains;
 	unsigned n_domains;
+	struct clu_quantities quantities;
+	struct rg_capacity capacities[CLU_MAX_NODES];
+	unsigned n_capacities;
 };
 
 /* Faults are appended to findings (FILE:LINE: what: why; what to do) and the faulty thing left out. 0 or -ENOMEM. */

@@ -394,14 +394,21 @@ static char *copy(struct build *b, const char *text)
 static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *x, const struct clu_node *def)
 {
 	const struct clu_res res = clu_res_of(def, rg_defs_defaults(b->defs));
+	const struct rg_inst *root = i;
 	char identity[RG_IDENTITY_MAX];
+	const char *on_failure;
 
+	while (root->parent)
+		root = root->parent;
 	if (rg_v7_identity(b->policy, x, identity))
 		i->v7_identity = copy(b, identity);
 	if (b->policy->role != RG_ROLE_COPY && clu_res_identity(&res, identity))
 		i->res_id = copy(b, identity);
 	if (!strcmp(i->meta->type, CLU_RES_OCF))
 		i->ocf_name = copy(b, clu_node_attr(def, CLU_RES_OCF_NAME));
+	on_failure = clu_node_attr(x, "__on_failure") ? clu_node_attr(x, "__on_failure") : clu_node_attr(def, "__on_failure");
+	i->failure_fences = on_failure ? !strcmp(on_failure, "fence") : root != i && root->failure_fences;
+	i->instances = b->policy->role ? 0 : b->policy->instances;
 	i->identity = i->res_id && rg_needs_entry(&res) ? i->res_id : i->v7_identity;
 	i->type = res.type;
 	i->exclusive = i->res_id && clu_res_is_exclusive(&res);

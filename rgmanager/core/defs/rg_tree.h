@@ -54,6 +54,8 @@ struct rg_inst {
 	bool shares_device;	/* an <fs> whose device another <fs> names too (rg_disk.c) */
 	enum rg_independent independent;
 	bool enforce_timeouts;
+	bool failure_fences;	/* __on_failure="fence", its own or the service's */
+	unsigned instances;	/* of its service; 0: that has no instances= */
 	bool kill_leftovers;	/* its stop has ended only when its cgroup is empty */
 	struct rg_window failures, restarts;
 

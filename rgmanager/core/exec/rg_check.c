@@ -174,6 +174,7 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 	}
 	if (!part) {
 		op->failed = true;
+		op->stuck = i->failure_fences;
 		return;
 	}
 	exceeded = part->restarts.max && rg_window_exceeded(&part->restarts, rg->now_ms);

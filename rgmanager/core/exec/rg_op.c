@@ -34,7 +34,7 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 	struct clu_buf cgroup = CLU_BUF_INIT;
 	struct rg_agent_env env;
 
-	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) == 0 && i->role)
+	if (rg_agent_env_fill(&env, rg->conf, i, a, rg_other_users(rg, i)) == 0 && i->role)
 		rg_copy_env(rg, s, i, call->standbys, &env);
 	else if (env.list)
 		rg_lineage_env(s, &env);
@@ -245,7 +245,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.code = code;
 	m.why = (char *)why;
 	m.complete = code == RG_O_STARTED && !s->local->runs_without;
-	m.stuck = code == RG_O_STOP_FAILED && s->local->op.stuck && !s->local->never_started;
+	m.stuck = s->local->op.stuck && (code == RG_O_CHECK_FAILED || (code == RG_O_STOP_FAILED && !s->local->never_started));
 	if (code == RG_O_STOPPED && s->local->op.same_resources && !s->local->rebuild && rg_any_lost(&rg->cluster)) {
 		m.same_resources = true;
 		m.version = rg->cluster.version;

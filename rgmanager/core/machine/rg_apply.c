@@ -94,6 +94,8 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 		rg_route_aim(s, owner);
 	if (want == RG_W_RELOCATE)
 		rg_route_leave(s, 0);
+	if (m->stuck && rg_has(&rg->cluster, RG_F_CHECK_FENCES))
+		rg_check_failure_begin(rg, s);
 }
 
 /* With an error in m the guest has only left its source. The target owns it then, and checks it. */
@@ -171,7 +173,7 @@ static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *
 {
 	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
 
-	if (!s || s->owner != from || s->txn != m->txn || m->code >= RG_NOUTCOMES) {
+	if (!s || s->owner != from || s->txn != m->txn || m->code >= RG_NOUTCOMES || s->fence_due) {
 		rg->stats.stale_results++;
 		return;
 	}

@@ -100,17 +100,24 @@ static bool make_room(struct rg *rg, const struct rg_svc *s)
 	return o != NULL;
 }
 
-static void clear_the_way(struct rg *rg, const struct rg_svc *s, uint32_t node)
+static void give_way(struct rg *rg, struct rg_svc *o, const struct rg_svc *s, const char *rule)
 {
 	char why[RG_WHY_MAX];
+
+	if ((o->state != RG_STARTED && o->state != RG_STARTING) || o->req_verb)
+		return;
+	snprintf(why, sizeof(why), "it gives way to %s, which %s and has the better priority", s->name, rule);
+	rg_svc_stop(rg, o, RG_W_LATER, why);
+}
+
+static void clear_the_way(struct rg *rg, const struct rg_svc *s, uint32_t node)
+{
 	struct rg_svc *o;
 
-	for (unsigned at = 0; (o = rg_next_in_the_way(&rg->cluster, s, node, &at));) {
-		if ((o->state != RG_STARTED && o->state != RG_STARTING) || o->req_verb)
-			continue;
-		snprintf(why, sizeof(why), "it gives way to %s, which must stay apart from it and has the better priority", s->name);
-		rg_svc_stop(rg, o, RG_W_LATER, why);
-	}
+	for (unsigned at = 0; (o = rg_next_in_the_way(&rg->cluster, s, node, &at));)
+		give_way(rg, o, s, "must stay apart from it");
+	for (unsigned at = 0; (o = rg_next_taking_room(&rg->cluster, s, node, &at));)
+		give_way(rg, o, s, "needs its room");
 }
 
 static bool is_active_elsewhere(struct rg *rg, struct rg_svc *s, uint32_t node)

@@ -122,6 +122,7 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 
 /* rg_stop_failure.c */
 void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck); /* it has just failed there */
+void rg_check_failure_begin(struct rg *rg, struct rg_svc *s); /* it is recoverable, and __on_failure asks for fencing */
 void rg_stop_failure_review(struct rg *rg, struct rg_svc *s); /* of one with fence_due */
 void rg_stop_failures_end(struct rg *rg, uint32_t nodeid, bool recover); /* recover: nothing is active on that node */
 

@@ -39,7 +39,7 @@ struct rg_op {
 	bool failed;
 	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
 	uint64_t survey; /* LOOK: the survey that it belongs to; 0: none */
-	bool stuck; /* STOP: a resource that had been started did not stop */
+	bool stuck; /* STOP: a resource that had been started did not stop. CHECK: the failed one asks for fencing */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];

@@ -15,7 +15,7 @@ static bool dislikes(const struct rg_cluster *c, const struct rg_svc *s, const s
 	return s != other && s->policy && s->policy->apart.soft && rg_names(&s->policy->apart, other);
 }
 
-static bool are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
+bool rg_are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
 {
 	return forbids(c, s, other) || forbids(c, other, s);
 }
@@ -29,10 +29,10 @@ static bool has_hard_apart(const struct rg_cluster *c, const struct rg_svc *s)
  * A service counts with the best priority of those that rely on it, and exclusive ranks are an order of their own. Otherwise
  * services could displace each other without end.
  */
-static bool precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
+bool rg_precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
 {
 	if (!s->policy || !o->policy || s->policy->priority >= o->policy->priority ||
-		s->policy->node || (c->rm->ranked && o->policy->exclusive))
+		(c->rm->ranked && o->policy->exclusive))
 		return false;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_policy *p = c->svcs[i]->policy;
@@ -43,6 +43,12 @@ static bool precedes(const struct rg_cluster *c, const struct rg_svc *s, const s
 	return true;
 }
 
+/* Under apart= an instance displaces nothing. */
+static bool precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
+{
+	return rg_precedes(c, s, o) && !s->policy->node;
+}
+
 /* A guest that runs would migrate, and arrive before the other one has left. */
 static bool may_displace(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
@@ -51,9 +57,9 @@ static bool may_displace(const struct rg_cluster *c, const struct rg_svc *s, uin
 	return !(runs && (s->owner == nodeid || s->policy->has_guest)) && !rg_claim_against(c, s, nodeid);
 }
 
-static bool gives_way(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid)
+bool rg_yields_to(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid)
 {
-	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !rg_ledger_first(o, RG_UNATTENDED, 0) && precedes(c, s, o) &&
+	return !(o->flags & RG_FLAG_FROZEN) && !o->moving && !rg_ledger_first(o, RG_UNATTENDED, 0) && rg_precedes(c, s, o) &&
 	       !rg_frozen_dependent(c, o) && may_displace(c, s, nodeid);
 }
 
@@ -72,9 +78,9 @@ static void keep_from(const struct rg_cluster *c, const struct rg_svc *s, const 
 	if (!active && !(rg_is_paused(c, o) && o->target == q->nodeid))
 		return;
 	q->affinity -= dislikes(c, s, o) + dislikes(c, o, s);
-	if (!are_apart(c, s, o))
+	if (!rg_are_apart(c, s, o))
 		return;
-	if (!gives_way(c, o, s, q->nodeid))
+	if (s->policy->node || !rg_yields_to(c, o, s, q->nodeid))
 		rg_place_exclude(q, RG_NOT_APART, o->name);
 	else
 		discount(o, q);
@@ -95,7 +101,7 @@ void rg_avoid_displacing(const struct rg_cluster *c, const struct rg_svc *s, str
 {
 	const char *displaced[RG_MAX_NODES];
 
-	if (!has_hard_apart(c, s))
+	if (!has_hard_apart(c, s) && !(s->policy && s->policy->demands))
 		return;
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		displaced[i] = places[i].displaced;
@@ -107,13 +113,13 @@ struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_sv
 	while (has_hard_apart(c, s) && *at < c->n_svcs) {
 		struct rg_svc *o = c->svcs[(*at)++];
 
-		if (rg_may_be_active_on(o, nodeid) && are_apart(c, s, o))
+		if (rg_may_be_active_on(o, nodeid) && rg_are_apart(c, s, o))
 			return o;
 	}
 	return NULL;
 }
 
-static bool is_bound_for(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid)
+bool rg_is_bound_for(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid)
 {
 	if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE)
 		return o->target == nodeid && rg_is_wanted(o);
@@ -133,7 +139,7 @@ bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 		return true;
 	for (unsigned i = 0; i < c->n_svcs && has_hard_apart(c, s); i++) {
 		o = c->svcs[i];
-		if (!are_apart(c, s, o) || !precedes(c, o, s) || !is_bound_for(c, o, nodeid))
+		if (!rg_are_apart(c, s, o) || !precedes(c, o, s) || !rg_is_bound_for(c, o, nodeid))
 			continue;
 		if (what)
 			clu_buf_printf(what, "%s to be placed, which has the better priority (apart=)", o->name);
@@ -145,7 +151,7 @@ bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 /* Both run on one node. If the priorities do not decide, or the worse one cannot move, the service with the attribute moves. */
 static bool is_the_one_to_move(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
 {
-	if (!o || o->state != RG_STARTED || o->owner != s->owner || !are_apart(c, s, o))
+	if (!o || o->state != RG_STARTED || o->owner != s->owner || !rg_are_apart(c, s, o))
 		return false;
 	if (precedes(c, o, s))
 		return true;

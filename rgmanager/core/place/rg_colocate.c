@@ -5,11 +5,6 @@
  */
 #include "rg_rules_priv.h"
 
-bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	return s->policy && c->rm->colocated;
-}
-
 static bool is_started_on(const struct rg_svc *s, uint32_t nodeid)
 {
 	return s && s->state == RG_STARTED && s->owner == nodeid;
@@ -34,11 +29,6 @@ void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_p
 	for (const struct rg_ref *ref = s->policy->with.first; ref; ref = ref->next)
 		keep_with(c, ref->name, s->policy->with.soft, places, n);
 	rg_keep_apart(c, s, places, n);
-}
-
-bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	return rg_is_colocated(c, s) && s->policy->with.first && !s->policy->with.soft;
 }
 
 bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
@@ -89,8 +79,13 @@ static void keep_followers_of(const struct rg_cluster *c, const struct rg_svc *s
 		seen[o->policy - c->rm->policies] = true;
 		for (unsigned k = 0; k < c->n_nodes; k++)
 			barred[k] = may_follow_to(c, o, s, places[k].nodeid) ? NULL : o->name;
-		if (rg_place_avoid(c, s, places, RG_NO_FOLLOWER, barred))
-			keep_followers_of(c, s, o, places, seen);
+		if (!rg_place_avoid(c, s, places, RG_NO_FOLLOWER, barred))
+			continue;
+		for (unsigned k = 0; k < c->n_nodes && o->policy->demands; k++)
+			barred[k] = rg_has_room_for_all(c, s, seen, places[k].nodeid) ? NULL : o->name;
+		if (o->policy->demands)
+			(void)rg_place_avoid(c, s, places, RG_NO_FOLLOWER, barred);
+		keep_followers_of(c, s, o, places, seen);
 	}
 }
 

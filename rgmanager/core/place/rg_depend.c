@@ -5,6 +5,16 @@
 #include "clu_instances.h"
 #include "rg_rules_priv.h"
 
+bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->policy && c->rm->colocated;
+}
+
+bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return rg_is_colocated(c, s) && s->policy->with.first && !s->policy->with.soft;
+}
+
 /* The first name in its depend=; NULL: none. */
 static const struct rg_ref *dependencies(const struct rg_policy *p)
 {

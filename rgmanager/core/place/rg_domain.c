@@ -121,6 +121,7 @@ const char *rg_why_not_text(enum rg_why_not why)
 		[RG_NOT_IN_SYNC] = "has no standby that is in sync",
 		[RG_FORMER] = "waits for the stop of the service as it was defined before",
 		[RG_HELD] = "cannot have a resource that another service holds elsewhere; stop that one first",
+		[RG_NO_ROOM] = "has no room for its demand (clusvcadm --why gives the numbers)",
 		[RG_DISPLACES] = "has a service that would have to give way",
 		[RG_NO_FOLLOWER] = "cannot run a service that must run with it",
 	};
@@ -137,6 +138,7 @@ enum rg_bar rg_why_not_bar(enum rg_why_not why)
 		[RG_NOT_APART] = RG_BAR_SERVICES,
 		[RG_NO_INSTANCE] = RG_BAR_SERVICES,
 		[RG_FORMER] = RG_BAR_SERVICES,
+		[RG_NO_ROOM] = RG_BAR_SERVICES,
 		[RG_NOT_IN_SYNC] = RG_BAR_NODE,
 		[RG_NO_AGENT] = RG_BAR_NODE,
 		[RG_HELD] = RG_BAR_NODE,

@@ -35,6 +35,7 @@ enum rg_why_not {
 	RG_WOULD_FAIL,		/* the service runs, and is expected to fail there; rg_place.other has the reason */
 	RG_LESS_ABLE,		/* another node has given a better answer; the same */
 	RG_HELD,		/* another service holds one of its resources on another node */
+	RG_NO_ROOM,		/* it has too little of the quantity rg_place.other */
 	RG_NWHY
 };
 
@@ -47,6 +48,8 @@ struct rg_place {
 	int affinity;		/* preferences that the node meets, less those that it breaks */
 	const char *other;	/* the service that the reason speaks of */
 	const char *displaced;	/* a service that has to give way before a start there; NULL: none */
+	bool for_room;		/* ... by demand=, not by apart= */
+	uint32_t needed, free;	/* with RG_NO_ROOM */
 	enum rg_rating rating;
 };
 

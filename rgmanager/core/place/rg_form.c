@@ -21,6 +21,13 @@ uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s)
 	return rg_has_instances(c) ? clu_instance_node(s->name) : 0;
 }
 
+uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	uint32_t own = rg_instance_node(c, s);
+
+	return own ? own : s->last_owner;
+}
+
 /* Before the expansion: a service with instances= that s depends on, and that is not started on `except`; NULL: none. */
 static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s, uint32_t except)
 {
@@ -62,8 +69,23 @@ static bool any_instance_is_left(const struct rg_cluster *c)
 	return c->rm->instanced;
 }
 
+/* An older member runs such a service as a single one. */
+static bool may_expand_local(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *s = c->svcs[i];
+
+		if (s->policy && s->policy->local_instances && (rg_is_left_alone(s) || rg_frozen_dependent(c, s)))
+			return false;
+	}
+	return c->group_version >= RG_LOCAL_INSTANCES_SINCE && (rg_has_instances(c) || !c->rm->instanced || may_expand(c));
+}
+
 uint32_t rg_version_due(const struct rg_cluster *c, const char **ret_rule)
 {
+	*ret_rule = "instances";
+	if (c->rm->local_instances && (c->required_version >= RG_LOCAL_INSTANCES_SINCE || may_expand_local(c)))
+		return RG_LOCAL_INSTANCES_SINCE;
 	*ret_rule = "replication";
 	if (c->rm->replicated && (rg_has_instances(c) || !c->rm->instanced || may_expand(c)))
 		return RG_REPLICATION_SINCE;

@@ -59,7 +59,7 @@ static void restrict_place(const struct rg_cluster *c, const struct rg_svc *s, s
 struct merit {
 	bool fits;
 	unsigned claim; /* 0: it restarts in place; 2: its recovery policy wants it elsewhere; else 1 */
-	bool unhealthy, unused;
+	bool unhealthy, unused, displaces;
 	int64_t rank;
 	int affinity;
 	uint32_t nodeid;
@@ -84,6 +84,9 @@ static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 
 	rg_colocate(c, s, &q, 1);
 	restrict_place(c, s, &q);
+	if (!rg_state_active(s->state))
+		rg_place_by_capacity(c, s, &q, 1);
+	m.displaces = q.for_room;
 	m.fits = q.why == RG_FITS && !rg_claim_against(c, s, q.nodeid);
 	m.affinity = q.affinity;
 	m.claim = s->home ? 2 : !s->target;
@@ -97,6 +100,8 @@ static bool is_better(const struct merit *a, const struct merit *b)
 		return b->unhealthy;
 	if (a->unused != b->unused)
 		return b->unused;
+	if (a->displaces != b->displaces)
+		return b->displaces;
 	if (a->claim != b->claim)
 		return a->claim < b->claim;
 	if (a->rank != b->rank)

@@ -99,6 +99,7 @@ bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t n
 	if ((why != RG_FITS && why != RG_TRIED) || rg_domain_forbids(c->rm, s->policy, nodeid))
 		return false;
 	rg_keep_apart(c, s, &q, 1);
+	rg_place_by_capacity(c, s, &q, 1);
 	return q.why == RG_FITS;
 }
 
@@ -151,6 +152,7 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 	count_paused(c, s, places);
 	rg_colocate(c, s, places, c->n_nodes);
 	rg_place_instances(c, s, places);
+	rg_place_by_capacity(c, s, places, c->n_nodes);
 	rg_place_by_holders(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
 	rg_place_by_copies(c, s, places);
@@ -170,7 +172,9 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 	else if (q->why == RG_NOT_APART)
 		clu_buf_printf(ret, "has %s (apart=)", q->other);
 	else if (q->why == RG_DISPLACES)
-		clu_buf_printf(ret, "has %s, which would have to give way (apart=)", q->other);
+		clu_buf_printf(ret, "has %s, which would have to give way (%s=)", q->other, q->for_room ? "demand" : "apart");
+	else if (q->why == RG_NO_ROOM)
+		clu_buf_printf(ret, "has %s=%u free, and it needs %u (demand=)", q->other, q->free, q->needed);
 	else if (q->why == RG_NO_FOLLOWER)
 		clu_buf_printf(ret, "cannot run %s, which must run with it (with=)", q->other);
 	else if (q->why == RG_NO_INSTANCE)
@@ -295,7 +299,7 @@ bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 		clu_buf_printf(what, "%s to be started, whose node is its best place", awaited->name);
 	if (barred && what)
 		rg_entry_text(c, &entry, what);
-	return first || awaited || barred || rg_apart_waits(c, s, nodeid, what);
+	return first || awaited || barred || rg_apart_waits(c, s, nodeid, what) || rg_capacity_waits(c, s, nodeid, what);
 }
 
 bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
@@ -303,13 +307,6 @@ bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t 
 	uint32_t own = rg_instance_node(c, s);
 
 	return !own || own == nodeid;
-}
-
-uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	uint32_t own = rg_instance_node(c, s);
-
-	return own ? own : s->last_owner;
 }
 
 bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
@@ -337,7 +334,7 @@ bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct c
 {
 	if (!rg_domain_forbids(c->rm, s->policy, s->owner))
 		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why) || rg_tracking_evicts(c, s, why) ||
-		       rg_copy_evicts(c, s, why);
+		       rg_copy_evicts(c, s, why) || rg_capacity_evicts(c, s, why);
 	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
 	return true;
 }

@@ -26,8 +26,9 @@ bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const stru
 const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s); /* the first one; NULL: none */
 bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s); /* its next start goes to s->target */
 uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s); /* that one, or the best; 0: none */
-/* The services that have to leave the node before s starts there. It begins with *at = 0, and ends with NULL. */
+/* The services that have to leave the node before s starts there, by apart= and by demand=. From *at = 0 until NULL. */
 struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
+struct rg_svc *rg_next_taking_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
 /* Why no other node would run the service if this one were fenced; NULL: one would. */
 const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* Its node is drained, and no other one can run it (why_not). */

@@ -22,11 +22,22 @@ void rg_place_by_answers(const struct rg_cluster *c, const struct rg_svc *s, str
 bool rg_tracking_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
 /* rg_apart.c */
+bool rg_are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other); /* by a hard rule */
+bool rg_precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o); /* by priority */
+bool rg_yields_to(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid); /* s may stop o */
+bool rg_is_bound_for(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid); /* its next start is there */
 void rg_keep_apart(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
 void rg_avoid_displacing(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 /* The start of s on that node waits for a service to give way, or for one with a better priority that is on its way there. */
 bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
+
+/* rg_capacity.c */
+void rg_place_by_capacity(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+/* For s and its followers together, with nothing displaced. followers: a flag for each policy. */
+bool rg_has_room_for_all(const struct rg_cluster *c, const struct rg_svc *s, const bool *followers, uint32_t nodeid);
+bool rg_capacity_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+bool rg_capacity_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
 
 /* rg_claimed.c */
 /* The other services that name an exclusive resource of s. It begins with *at = 0, and ends with NULL. */
@@ -38,13 +49,13 @@ void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct 
 void rg_place_by_holders(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 
 /* rg_colocate.c */
-bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s); /* with= and apart= may concern it */
 void rg_keep_followers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
 bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
-bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* rg_depend.c */
+bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s); /* with= and apart= may concern it */
+bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
 /* The active services that need the instance s on its node. */
 const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 /* The instance that the service runs on is being stopped. That stops even a frozen service. */

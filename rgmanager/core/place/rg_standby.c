@@ -33,11 +33,16 @@ static bool has_its_needs(const struct rg_cluster *c, const struct rg_svc *s, ui
 	return true;
 }
 
-/* A spare takes over from an instance that has failed. One that a rule has stopped leaves no gap. */
+/*
+ * A spare takes over from an instance that has failed. One that a rule has stopped leaves no gap. After a failed check,
+ * an instance that runs shows that the fault is the node's.
+ */
 static bool is_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_svc *heir = rg_svc_for_node(c, s->policy->service, nodeid);
 
+	if (s->state == RG_RECOVERABLE && heir && heir != s && heir->state == RG_STARTED)
+		return true;
 	if (!heir || !heir->policy || (heir != s && (s->want == RG_W_LATER || !rg_wants_to_start(heir))))
 		return false;
 	if (rg_ids_has(&heir->tried, nodeid) && rg_start_failure_at(heir, nodeid))

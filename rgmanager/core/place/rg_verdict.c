@@ -15,7 +15,7 @@ static void say_fits(const struct rg_cluster *c, const struct rg_svc *s, const s
 				 !rg_better_explain(c->rm, p, q->nodeid, s->owner, ret)))
 		clu_buf_printf(ret, "%u other services run there", q->active);
 	if (q->displaced)
-		clu_buf_printf(ret, "; %s would give way (apart=)", q->displaced);
+		clu_buf_printf(ret, "; %s would give way (%s=)", q->displaced, q->for_room ? "demand" : "apart");
 	if (q->affinity)
 		clu_buf_printf(ret, "; a soft with= or apart= speaks %s it", q->affinity > 0 ? "for" : "against");
 }

@@ -18,7 +18,7 @@ void rg_presence_probe(const struct rg *rg, const struct rg_svc *s, struct rg_re
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 		if (i->n_checks && i->res_id && !i->role && i->state != RG_I_DISABLED && !rg_other_users(rg, i) &&
 			(i->exclusive || (i->type->kind != CLU_RES_MOUNT && i->type->kind != CLU_RES_VOLUME)))
-			rg_require_probe(all, s->policy, i);
+			rg_require_probe(all, rg->conf, s->policy, i);
 }
 
 /* Another service, which this node owns, has the same resource. */

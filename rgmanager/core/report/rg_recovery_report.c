@@ -23,7 +23,7 @@ static void ask_fenced(struct rg *rg, const struct rg_svc *s)
 {
 	char why[RG_WHY_MAX];
 
-	snprintf(why, sizeof(why), "%s has failed to stop there", s->name);
+	snprintf(why, sizeof(why), "%s has failed %s there", s->name, s->state == RG_FAILED ? "to stop" : "its check");
 	if (is_our_turn(rg, s->fence_at))
 		clu_out_fence(rg->out, s->fence_at, why);
 }

@@ -148,7 +148,7 @@ struct rg_svc {
 	bool ran_complete; /* it has run with all its resources, and never starts with fewer */
 	uint32_t failures; /* checks that have failed with no stable run in between (rg_pause.c) */
 	bool paused; /* RECOVERING: its start waits for the end of a pause */
-	uint32_t fence_at; /* FAILED: it is recovered when this node is fenced (rg_stop_failure.c); 0: by no fencing */
+	uint32_t fence_at; /* it is recovered when this node is fenced (rg_stop_failure.c); 0: by no fencing */
 	bool fence_due; /* ... and fenced is asked to do that */
 	struct rg_holdings holdings; /* its part of the ledger */
 	/* seldom read */

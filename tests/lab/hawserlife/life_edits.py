@@ -20,7 +20,7 @@ WEIGHTS = {"service": 8, "fs": 8, "script": 4, "ip": 3, "postgres-8": 2, "lvs": 
            "failoverdomains": 1, "failoverdomain": 2, "failoverdomainnode": 2, "clusternodes": 1, "clusternode": 2,
            "altname": 1, "fence": 1, "method": 1, "device": 1, "fencedevices": 1, "fencedevice": 2}
 # With these a file gives up a promise, or the attribute has a step of its own.
-NOT_EDITED = {"missing_as_off", "maintenance", "ref"}
+NOT_EDITED = {"missing_as_off", "maintenance", "ref", "__on_failure", "fabric"}
 CONTAINERS = ("service", "failoverdomain", "clusternode", "fence", "method")
 REFERENCES = {"service": (("service", "depend"), ("service", "with"), ("service", "apart")),
               "failoverdomain": (("service", "domain"),), "fencedevice": (("device", "name"),),

@@ -10,6 +10,7 @@
 #define MS 1000u
 #define SALT_OF_RULES 41
 #define SALT_OF_TRACKS 172
+#define SALT_OF_DEMANDS 76
 #define SOME(d, list) list[sim_dice_below(d, sizeof(list) / sizeof((list)[0]))]
 
 /* i0, and i1 which may depend on it. instances="" is a single service, until an update changes it. */
@@ -95,6 +96,32 @@ static void change_conf(struct sim_dice *d, struct sim_dice *tracks, struct clu_
 	*conf = ret;
 }
 
+/* Each demand fits on each node alone. */
+static void add_demands(struct sim_dice *d, struct clu_buf *conf)
+{
+	struct clu_buf ret = CLU_BUF_INIT;
+	bool limited = sim_dice_chance(d, 400);
+	char *save = NULL;
+
+	for (char *line = strtok_r(conf->data, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
+		size_t end = strcspn(line, ">"), open = end - (end && line[end - 1] == '/');
+		bool node = !strncmp(line, "<clusternode ", 13), service = !strncmp(line, "<service name=", 14);
+
+		clu_buf_append(&ret, line, open);
+		if (limited && (node || (service && sim_dice_chance(d, 750)))) {
+			unsigned cpu = (unsigned)sim_dice_below(d, 3), memory = (unsigned)sim_dice_below(d, 3);
+
+			clu_buf_printf(&ret, node ? " capacity=\"cpu=%u memory=%u\"" : " demand=\"cpu=%u memory=%u\"",
+				cpu + (node ? 3 : 1), memory + (node ? 2 : 0));
+		}
+		if (service && !strstr(line, " replication=") && sim_dice_chance(d, 150))
+			clu_buf_str(&ret, " __on_failure=\"fence\"");
+		clu_buf_printf(&ret, "%s\n", line + open);
+	}
+	clu_buf_free(conf);
+	*conf = ret;
+}
+
 static void draw_command(struct sim_dice *d, unsigned n_nodes, struct sim_fault *f)
 {
 	static const char *const ops[] = { "enable", "enable", "enable", "disable", "stop", "restart", "restart",
@@ -138,11 +165,13 @@ static void add_fault(struct sim_dice *d, struct sim_plan *p)
 
 void sim_placement_draw(struct sim_plan *p, uint64_t seed)
 {
-	struct sim_dice d, tracks;
+	struct sim_dice d, tracks, demands;
 
 	sim_dice_seed(&d, seed, SALT_OF_RULES);
 	sim_dice_seed(&tracks, seed, SALT_OF_TRACKS);
+	sim_dice_seed(&demands, seed, SALT_OF_DEMANDS);
 	change_conf(&d, &tracks, &p->conf);
+	add_demands(&demands, &p->conf);
 	for (uint64_t left = sim_dice_below(&d, 10); left; left--)
 		add_fault(&d, p);
 }

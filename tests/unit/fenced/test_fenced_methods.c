@@ -164,6 +164,7 @@ static void assert_steps(const struct fence_plan *p, const char *expected)
 	"<fencedevice name='b' agent='fence_wti' ipaddr='b'/><fencedevice name='bmc' agent='fence_redfish' passwd='p'/>" \
 	"<fencedevice name='san' agent='fence_brocade'/><fencedevice name='scsi' agent='fence_scsi'/>"                   \
 	"<fencedevice name='ping' agent='fence_heuristics_ping'/><fencedevice name='dump' agent='fence_kdump'/>"         \
+	"<fencedevice name='cloud' agent='fence_azure_arm'/><fencedevice name='vpc' agent='fence_aws_vpc_net'/>"         \
 	"<fencedevice name='site' agent='/opt/own'/><fencedevice name='vm' agent='fence_xvm'/>"
 #define A(more) "<device name='a' port='1' " more "/>"
 #define B(more) "<device name='b' port='1' " more "/>"
@@ -195,6 +196,13 @@ static void test_every_way_to_write_a_method(void **state)
 			"site:off site:off +site:on +site:on" },
 		{ D("site", ""), "site:-" },
 		{ D("vm", ""), "vm:reboot" },
+		{ D("cloud", "port='1'"), "cloud:off +cloud:on" },
+		{ D("cloud", "port='1' network-fencing='1'"), "cloud:off" },
+		{ D("cloud", "port='1' network_fencing='true' action='reboot'"), "cloud:off" },
+		{ D("cloud", "port='1' network-fencing='0'"), "cloud:off +cloud:on" },
+		{ D("cloud", "port='1' network-fencing='1' action='off'") D("cloud", "port='1' network-fencing='1' action='on'"), "!" },
+		{ D("site", "fabric='1'") D("bmc", ""), "site:off bmc:off +bmc:on" },
+		{ D("vpc", "port='1'"), "vpc:off" },
 		{ D("dump", ""), "dump:off" },
 		{ D("scsi", ""), "?scsi:monitor scsi:off" },
 		{ D("san", "action='disable'") D("bmc", "") D("san", "action='enable'"),
@@ -216,6 +224,30 @@ static void test_every_way_to_write_a_method(void **state)
 		assert_int_equal(p->methods[0].error, *cases[i][1] == '!' ? FE_READ_METHOD : FE_NONE);
 		fence_plan_free(p);
 	}
+}
+
+/* The agent's own default would open the path again. */
+static void test_a_fabric_by_parameter_is_told_off(void **state)
+{
+	struct fence_plan *p = method(D("site", "fabric='1' action='reboot'") D("cloud", "network-fencing='0'"),
+		FENCE_PLAN_FENCE);
+
+	assert_string_equal(input(p, 0, 0), "nodename=n1\nagent=/opt/own\naction=off\n");
+	assert_int_equal(p->methods[0].steps[0].cuts, FENCE_CUTS_FABRIC);
+	assert_null(strstr(input(p, 0, 1), "network"));
+	fence_plan_free(p);
+}
+
+static void test_agents_get_the_environment(void **state)
+{
+	struct fence_plan *p = plan("<fence><method name='1'><device name='d'/></method></fence>",
+		"<fencedevice name='d' agent='a'/></fencedevices><environment><variable name='PATH' value='/x'/>"
+		"<variable name='https_proxy' value='http://p'/></environment><fencedevices>",
+		FENCE_PLAN_STATUS);
+
+	assert_string_equal(p->methods[0].steps[0].env[0], "https_proxy=http://p");
+	assert_null(p->methods[0].steps[0].env[1]);
+	fence_plan_free(p);
 }
 
 static void test_old_spellings(void **state)
@@ -516,6 +548,8 @@ int main(void)
 		cmocka_unit_test(test_off_on_only_for_power),
 		cmocka_unit_test(test_a_bmc_is_asked_twice),
 		cmocka_unit_test(test_every_way_to_write_a_method),
+		cmocka_unit_test(test_a_fabric_by_parameter_is_told_off),
+		cmocka_unit_test(test_agents_get_the_environment),
 		cmocka_unit_test(test_old_spellings),
 		cmocka_unit_test(test_a_port_for_all_nodes_switches_none),
 		cmocka_unit_test(test_a_site_agent_keeps_its_own_parameters),

@@ -486,3 +486,17 @@ void w_run(struct world *w)
 		more = more || one_store(w);
 	}
 }
+
+const Hawser__RgAnswer *w_request(struct world *w, const char *verb, unsigned target, bool admin)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+	struct clu_event ev = { .type = CLU_EV_REQUEST };
+	uint8_t bytes[64];
+
+	q.verb = (char *)verb;
+	q.target = target;
+	ev.u.request = (struct clu_request){ .client = w->next_client++, .admin = admin, .data = bytes };
+	ev.u.request.len = hawser__rg_request__pack(&q, bytes);
+	w_step(w, 3, &ev);
+	return w->reply[w->n_reply - 1].error ? NULL : w->reply[w->n_reply - 1].a;
+}

@@ -136,6 +136,7 @@ bool w_pending(struct world *w, uint64_t client);
 void w_step(struct world *w, unsigned node, struct clu_event *ev);
 /* The answer to a question of anybody's about the service; good until the world ends. */
 const Hawser__RgAnswer *w_ask(struct world *w, unsigned node, const char *verb, const char *svc);
+const Hawser__RgAnswer *w_request(struct world *w, const char *verb, unsigned target, bool admin);	/* on n3; NULL: an error */
 /* What clustat is told about the service on this node; good until the world ends. */
 const Hawser__RgServiceInfo *w_told(struct world *w, unsigned node, const char *svc);
 struct rg_svc *w_svc(struct world *w, unsigned node, const char *name);

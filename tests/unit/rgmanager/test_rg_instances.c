@@ -513,9 +513,26 @@ static void a_spare_is_not_down(void **state)
 	w_free(w);
 }
 
+/* The world has no such agents, so nothing starts. */
+static void node_local_resources_get_instances_when_all_members_allow_them(void **state)
+{
+	for (uint32_t proto = 7; proto <= 8; proto++) {
+		struct world *w = running(HEAD("1") "<service name='data' instances='all'><ocf name='a' type='IPaddr2' ip='10.0.0.9' "
+						    "nic='lo'/><ocf name='b' type='Filesystem' device='/a' options='ro,bind'/></service>" TAIL,
+			proto);
+		const struct rg_cluster *c = &w->core[2]->cluster;
+
+		assert_int_equal(rg_rm_policy(c->rm, DATA "@3") != NULL, proto == 8);
+		assert_int_equal(c->required_version, proto == 8 ? 8 : 0);
+		w_same(w);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(node_local_resources_get_instances_when_all_members_allow_them),
 		cmocka_unit_test(a_dependent_stops_first_and_follows_the_instances),
 		cmocka_unit_test(a_node_that_returns_stops_only_its_own_instance),
 		cmocka_unit_test(the_first_member_stops_its_instance_once),

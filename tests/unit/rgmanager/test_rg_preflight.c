@@ -92,20 +92,6 @@ static const Hawser__RgOutlook *outlook(struct world *w, unsigned node)
 	return w_ask(w, node, "outlook", "")->outlook;
 }
 
-static const Hawser__RgAnswer *request(struct world *w, const char *verb, unsigned target, bool admin)
-{
-	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
-	struct clu_event ev = { .type = CLU_EV_REQUEST };
-	uint8_t bytes[64];
-
-	q.verb = (char *)verb;
-	q.target = target;
-	ev.u.request = (struct clu_request){ .client = w->next_client++, .admin = admin, .data = bytes };
-	ev.u.request.len = hawser__rg_request__pack(&q, bytes);
-	w_step(w, 3, &ev);
-	return w->reply[w->n_reply - 1].error ? NULL : w->reply[w->n_reply - 1].a;
-}
-
 static void a_fault_reaches_every_member_and_goes_when_it_is_fixed(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), "x\t/w");
@@ -130,7 +116,7 @@ static void a_wrong_verdict_bars_no_failover(void **state)
 	assert_true(w->preflight[2].id);
 	w_fail(w, "3 start script:web");
 	w_crash(w, 1);
-	assert_null(request(w, "loss", 2, false));
+	assert_null(w_request(w, "loss", 2, false));
 	w_fenced(w, 1, "agent");
 	w_expect(w, WEB, RG_STARTED, 2);
 	w_free(w);
@@ -139,19 +125,19 @@ static void a_wrong_verdict_bars_no_failover(void **state)
 static void the_loss_goes_as_it_was_foretold(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), "x\t/w");
-	const Hawser__RgAnswer *a = request(w, "loss", 1, false);
+	const Hawser__RgAnswer *a = w_request(w, "loss", 1, false);
 
 	assert_int_equal(a->n_fates, 1);
 	assert_int_equal(a->fates[0]->to, 3);
 	assert_string_equal(a->fates[0]->why, "its start would fail on n2: script:web: the program /w is missing");
-	assert_int_equal(request(w, "loss", 2, false)->n_fates, 0);
+	assert_int_equal(w_request(w, "loss", 2, false)->n_fates, 0);
 	w_expect(w, WEB, RG_STARTED, 1);
 	w_fail(w, "2 start script:web");
 	w_crash(w, 1);
 	w_fenced(w, 1, "agent");
 	w_expect(w, WEB, RG_STARTED, 3);
 	/* The asked node may be the one that is lost. */
-	a = request(w, "loss", 3, false);
+	a = w_request(w, "loss", 3, false);
 	assert_int_equal(a->fates[0]->to, 0);
 	assert_false(a->fates[0]->expected);
 	w_free(w);
@@ -163,7 +149,7 @@ static void an_address_is_a_stray_only_while_its_service_stays_elsewhere(void **
 
 	assert_int_equal(outlook(w, 3)->n_findings, 1);
 	assert_string_equal(outlook(w, 3)->findings[0]->file, "the address 10.0.0.1");
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 2);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 2);
 	w_time(w, 60000);
 	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
 	answer(w, 1, "A");
@@ -176,9 +162,9 @@ static void an_answer_follows_a_change(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
 
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 2);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 2);
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 2)), RG_ESUCCESS);
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 3);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 3);
 	w_free(w);
 }
 
@@ -191,7 +177,7 @@ static void the_last_rgmanager_has_no_standby(void **state)
 		w_fenced(w, n, "agent");
 	}
 	w_expect(w, WEB, RG_STARTED, 3);
-	assert_string_equal(request(w, "loss", 3, false)->fates[0]->why, "no other node runs rgmanager");
+	assert_string_equal(w_request(w, "loss", 3, false)->fates[0]->why, "no other node runs rgmanager");
 	w_free(w);
 }
 
@@ -199,7 +185,7 @@ static void a_service_of_one_node_is_expected_to_end_with_it(void **state)
 {
 	struct world *w = checked(ONE("domain='only2'"), NULL);
 
-	assert_true(request(w, "loss", 2, false)->fates[0]->expected);
+	assert_true(w_request(w, "loss", 2, false)->fates[0]->expected);
 	assert_non_null(strstr(w->preflight[2].input, "/w"));
 	assert_null(strstr(w->preflight[1].input, "/w"));
 	w_free(w);
@@ -215,8 +201,8 @@ static void an_update_and_a_request_each_begin_a_check(void **state)
 	assert_non_null(strstr(w->preflight[2].input, "d\t/dev/sdb\n"));
 	assert_non_null(strstr(w->preflight[2].input, "v\t/srv\n"));
 	answer_all(w, NULL);
-	assert_false(request(w, "preflight", 0, false)->outlook->pending);
-	assert_true(request(w, "preflight", 0, true)->outlook->pending);
+	assert_false(w_request(w, "preflight", 0, false)->outlook->pending);
+	assert_true(w_request(w, "preflight", 0, true)->outlook->pending);
 	w_run(w);
 	for (unsigned n = 1; n <= 3; n++) {
 		assert_true(outlook(w, 3)->pending);
@@ -322,7 +308,7 @@ static void a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place(void 
 {
 	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, MISPLACED);
 
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 0);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 0);
 	w_crash(w, 1);
 	w_fenced(w, 1, "agent");
 	w_expect(w, DB, RG_RECOVERING, 0);
@@ -368,7 +354,7 @@ static void a_failed_start_counts_until_one_succeeds_there(void **state)
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
 	w_fail(w, "2 start script:web");
 	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 0);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 0);
 	w_unfail(w);
 	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
 	assert_int_equal(w_svc(w, 3, WEB)->n_obstacles, 0);
@@ -445,7 +431,7 @@ static void a_mount_at_boot_is_reported_and_bars_no_start(void **state)
 	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, "F");
 
 	assert_true(outlook(w, 1)->findings[0]->at_boot);
-	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 2);
+	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 2);
 	w_free(w);
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Pauses between restarts, and on_stop_failure="fence". */
+/* Pauses between restarts, on_stop_failure="fence" and __on_failure="fence". */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -263,10 +263,97 @@ static void no_fencing_in_maintenance_mode(void **state)
 	assert_not_fenced(w);
 }
 
+#define VITAL "<script name='web' file='/w' __on_failure='fence'><action name='status' interval='1'/></script>"
+#define SIDE "<script name='side' file='/s'><action name='status' interval='1'/></script>"
+#define VITAL_PAIR(attrs, others) TWO("1", "<rm><service name='web' " attrs ">" VITAL SIDE "</service>" others)
+
+static struct world *failed_check(const char *conf, unsigned nodes, uint32_t proto, const char *what)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	w->shared = strstr(conf, "instances=") ? ":" : NULL;
+	w_boot_all(w, nodes);
+	w_fail(w, what);
+	w_time(w, 1000);
+	w_unfail(w);
+	return w;
+}
+
+static void a_failed_check_fences_once_in_a_series(void **state)
+{
+	struct world *w = failed_check(VITAL_PAIR("", ""), 2, RG_PROTO_MAX, "1 status script:web");
+
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_expect(w, WEB, RG_RECOVERABLE, 1);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "n1 to be fenced");
+	w_crash(w, 1);
+	w_expect(w, WEB, RG_RECOVERING, 0);
+	w_fenced(w, 1, "agent");
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_up(w, 1);
+	w->fence_asked = 0;
+	w_fail(w, "2 status script:web");
+	w_time(w, 10000);
+	assert_int_equal(w->fence_asked, 0);
+	w_unfail(w);
+	w_time(w, 30000);
+	w_time(w, RG_STABLE_MS);
+	w_fail(w, "2 status script:web");
+	w_time(w, 1000);
+	assert_int_equal(w->fence_asked, 1u << 2);
+	w_free(w);
+}
+
+static void the_usual_recovery_follows_where_fencing_cannot_help(void **state)
+{
+	static const struct {
+		const char *conf, *what;
+		unsigned nodes, proto;
+	} cases[] = {
+		{ VITAL_PAIR("", ""), "1 status script:side", 2, RG_PROTO_MAX },
+		{ VITAL_PAIR("", ""), "1 status script:web", 1, RG_PROTO_MAX },
+		{ VITAL_PAIR("", ""), "1 status script:web", 2, 7 },
+		{ VITAL_PAIR("", SVC("db", "apart='web'")), "1 status script:web", 2, RG_PROTO_MAX },
+		{ HEAD("1") "<service name='web'>" VITAL "</service>" TAIL, "1 status script:web", 2, RG_PROTO_MAX },
+	};
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world *w = failed_check(cases[i].conf, cases[i].nodes, cases[i].proto, cases[i].what);
+
+		assert_int_equal(w->fence_asked, 0);
+		w_expect(w, WEB, RG_STARTED, 1);
+		assert_int_equal(w_svc(w, 1, WEB)->restarts, 1);
+		w_free(w);
+	}
+}
+
+static void the_attribute_of_a_service_holds_for_its_resources_and_instances(void **state)
+{
+	struct world *w = failed_check(VITAL_PAIR("instances='all' __on_failure='fence'", ""), 2, RG_PROTO_MAX,
+		"1 status script:side");
+
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_free(w);
+}
+
+static void a_service_restarts_if_its_standby_goes_before_the_fencing(void **state)
+{
+	struct world *w = failed_check(VITAL_PAIR("", ""), 2, RG_PROTO_MAX, "1 status script:web");
+
+	w_ends(w, 2);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pauses_double_up_to_half_a_minute),
+		cmocka_unit_test(a_failed_check_fences_once_in_a_series),
+		cmocka_unit_test(the_usual_recovery_follows_where_fencing_cannot_help),
+		cmocka_unit_test(the_attribute_of_a_service_holds_for_its_resources_and_instances),
+		cmocka_unit_test(a_service_restarts_if_its_standby_goes_before_the_fencing),
 		cmocka_unit_test(an_independent_subtree_has_the_same_pauses),
 		cmocka_unit_test(a_service_that_fails_everywhere_pauses_between_its_moves),
 		cmocka_unit_test(an_operator_or_the_end_of_its_node_ends_the_pause),

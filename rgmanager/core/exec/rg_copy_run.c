@@ -179,11 +179,12 @@ static bool may_follow(const struct rg *rg, const struct rg_svc *s)
 	       (own->proven || !rg_ids_has(&y->record.set, rg->self));
 }
 
+/* DRBD connects by itself, so the primary may list a restored copy that has never followed. */
 static void follow(struct rg *rg, const struct rg_svc *replica, const struct rg_svc *s)
 {
 	struct rg_copy_run *r = replica->local->copy;
 
-	if (rg_streams(rg_promoted(s), rg->self, NULL)) {
+	if (rg_streams(rg_promoted(s), rg->self, NULL) && r->at.data != RG_DATA_RESTORED) {
 		if (!r->poll.failed)
 			*r->at.error = '\0';
 	} else if (may_follow(rg, s) && !rg_counts_as_frozen(&rg->cluster, replica) && !running_step(replica) &&

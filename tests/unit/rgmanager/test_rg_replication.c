@@ -113,6 +113,22 @@ static void a_standby_is_in_sync_only_on_its_own_proof(void **state)
 	w_free(w);
 }
 
+static void a_restored_copy_follows_even_if_the_primary_lists_it(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[2] = "copy: a 100\nrestored: yes";
+	w_time(w, 10000);
+	assert_true(w_logged(w, "n2 follow"));
+	w->position[2] = "copy: a 100";
+	w_time(w, 4000);
+	w_log_reset(w);
+	w_time(w, 10000);
+	assert_false(w_logged(w, "n2 follow"));
+	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "");
+	w_free(w);
+}
+
 static void a_silent_primary_is_checked_and_keeps_its_standby(void **state)
 {
 	struct world *w = serving(SYNC("1"));
@@ -487,6 +503,7 @@ int main(void)
 		cmocka_unit_test(an_operator_names_the_first_primary),
 		cmocka_unit_test(the_only_copy_needs_no_accepted_loss),
 		cmocka_unit_test(a_standby_is_in_sync_only_on_its_own_proof),
+		cmocka_unit_test(a_restored_copy_follows_even_if_the_primary_lists_it),
 		cmocka_unit_test(a_silent_primary_is_checked_and_keeps_its_standby),
 		cmocka_unit_test(a_switchover_begins_with_a_checkpoint_that_may_fail),
 		cmocka_unit_test(status_has_role_and_lag),

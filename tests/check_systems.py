@@ -21,7 +21,7 @@ SYSTEMS = {
                   r"survival", r"probe", r"bench/(recovery|services)", SIMULATOR],
     "agents": [r"agent", r"address", r"catalogue", r"resource_", r"nfs_server", r"sample"],
     "replication": [r"replica", r"postgres", r"drbd", r"bench/soak", SIMULATOR],
-    "gnbd": [r"gnbd", r"shared_storage", r"mirrored_exports", SIMULATOR],
+    "gnbd": [r"gnbd", r"shared_storage", r"mirrored_exports", r"iscsi", SIMULATOR],
     "lvs": [r"lvs", r"pulse", r"nanny", r"test_fos", r"sim/pair", r"bench/move"],
     "admin": [r"admin", r"survival", r"rehearsal", r"test_cman_(check|tool_report)"],
     "console": [r"console", r"front_door", r"test_assist"],

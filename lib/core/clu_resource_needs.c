@@ -232,6 +232,16 @@ static void need_ocf_files(struct clu_needs *of)
 	}
 }
 
+/* The agent starts no tgtd. That daemon makes its socket when it starts. */
+static void need_iscsi_daemon(struct clu_needs *of)
+{
+	const char *implementation = value_of(of, "implementation");
+
+	if (implementation && !strcmp(implementation, "tgt"))
+		ask(of, (struct clu_need){ CLU_Q_FILE, .subject = "the socket of tgtd", .package = "tgt, and start tgtd" },
+			"/run/tgtd/socket.*");
+}
+
 /* ---- servers ---- */
 
 static const struct clu_need free_ports = { CLU_Q_PORTS, .origin = CLU_NEED_OF_NODE };
@@ -301,6 +311,8 @@ void clu_res_needs(struct clu_needs *of)
 			need_server(of, s);
 	if (folder)
 		ask(of, (struct clu_need){ CLU_Q_VACANT, .origin = CLU_NEED_OF_NODE }, "%s", folder);
+	if (has_type(of, "ocf:iSCSITarget"))
+		need_iscsi_daemon(of);
 	if (of->is_ocf)
 		need_ocf_files(of);
 	else if (kind == CLU_RES_ADDRESS)

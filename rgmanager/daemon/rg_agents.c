@@ -238,10 +238,12 @@ static int apply_catalogue(const struct clu_node *type, struct rg_meta *m)
 /* type: "ocf:PROVIDER:TYPE". */
 static int apply_ocf_element(const char *type, struct rg_meta *m)
 {
-	bool mounts = clu_res_type(CLU_RES_OCF, strrchr(type, ':') + 1)->attrs[CLU_RES_MOUNTPOINT];
+	const struct clu_res_type *known = clu_res_type(CLU_RES_OCF, strrchr(type, ':') + 1);
 	int r = rg_meta_as_element(m);
 
-	return r < 0 || !mounts ? r : call_by_way_of("mount", m);
+	if (r == 0 && known->traits & CLU_RES_LOGICAL_UNIT)
+		return call_by_way_of("lun", m);
+	return r < 0 || !known->attrs[CLU_RES_MOUNTPOINT] ? r : call_by_way_of("mount", m);
 }
 
 /* For the agents that Hawser ships or lists in its catalogue. A site's agent of the same name speaks for itself. */

@@ -176,6 +176,13 @@ exec_with_sessions()
 	exec "$@"
 }
 
+# For a start that misses its disk. The import of a floating export comes some seconds after that export's service has started.
+await_imports()
+{
+	pending=${HAWSER_RUN_DIR:-/run/hawser}/gnbd_import.pending
+	[ ! -e "$pending" ] || flock -s -w 45 "$pending" true || :
+}
+
 # watch_pid FILE: rgmanager checks the resource at once when the process in FILE ends. To be said at the end of a start.
 watch_pid()
 {

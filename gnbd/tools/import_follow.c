@@ -3,16 +3,20 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 
 #include "clu_capture.h"
 #include "clu_client.h"
 #include "clu_export.h"
 #include "clu_import.h"
 #include "clu_notify.h"
+#include "clu_path.h"
 #include "cman_doc.h"
 #include "gnbd_say.h"
 #include "import_device.h"
@@ -23,7 +27,7 @@
 #define LOCK_START_S 180u
 
 struct round {
-	bool added;
+	bool added, missing;
 	bool holds_start; /* something is left to do that does not need this node's rgmanager */
 };
 
@@ -60,7 +64,7 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, struct r
 {
 	static struct gnbd_state all[GNBD_MAX_IMPORTS];
 	const unsigned n_all = gnbd_state_all(all, GNBD_MAX_IMPORTS);
-	bool done = true, floating = false, wanted[GNBD_MAX_IMPORTS] = { false };
+	bool done = true, wanted[GNBD_MAX_IMPORTS] = { false };
 
 	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "gnbd/import"); n; n = clu_node_next(n, "import")) {
 		struct import_wish w = { .only = attr(n, "name"), .timeout = (uint32_t)atoi(attr(n, "timeout")) };
@@ -75,14 +79,14 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, struct r
 		snprintf(w.declared, sizeof(w.declared), "%u %s", w.connections, s->host);
 		while (i < n_all && strcmp(all[i].name, w.only))
 			i++;
-		if (i == n_all && !import_all(s, &w))
+		if (i == n_all && !import_all(s, &w)) {
 			round->added = true;
-		else if (i == n_all && clu_export_may_run_on(&e, s->self.name))
-			floating = true;
-		else if (i == n_all)
-			done = false;
-		else if (!wanted[i] && (wanted[i] = !strcmp(all[i].declared, w.declared)))
+		} else if (i == n_all) {
+			round->missing = true;
+			done &= clu_export_may_run_on(&e, s->self.name);
+		} else if (!wanted[i] && (wanted[i] = !strcmp(all[i].declared, w.declared))) {
 			done &= update_timeout(&all[i], n);
+		}
 	}
 	for (unsigned i = 0; i < n_all; i++) {
 		if (wanted[i] || !*all[i].declared)
@@ -91,7 +95,7 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, struct r
 		done = false; /* the next round repeats this, or imports it with its new settings */
 	}
 	round->holds_start = !done;
-	return done && !floating;
+	return done && !round->missing;
 }
 
 /* Prints its errors unless the last round had the same. */
@@ -113,10 +117,25 @@ static bool run_round(struct import_server *s, struct round *round)
 	return done;
 }
 
+/* This file is locked while an import is still to come. Agents that miss their disk wait for it (await_imports). */
+static int open_pending(void)
+{
+	char path[PATH_MAX];
+	int fd;
+
+	(void)clu_path_mkdirs(clu_path(CLU_PATH_RUN), false);
+	snprintf(path, sizeof(path), "%s/gnbd_import.pending", clu_path(CLU_PATH_RUN));
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (fd < 0)
+		gnbd_error("%s cannot be made, so services do not wait for imports: %s", path, strerror(errno));
+	return fd;
+}
+
 void import_follow(struct import_server *s, uint32_t ready_s)
 {
 	static const char *const lock_start[] = { HAWSER_LIBEXEC_DIR "/hawser-unit-start", "lock_spaces", NULL };
 	const uint64_t ready_ms = nbd_now_ms() + ready_s * UINT64_C(1000);
+	const int pending = open_pending();
 	struct clu_client *ccsd = NULL;
 
 	setlinebuf(stdout);
@@ -128,10 +147,13 @@ void import_follow(struct import_server *s, uint32_t ready_s)
 
 		if (!ccsd && (clu_client_connect("ccsd", RETRY_MS, 0, &ccsd) || clu_client_subscribe(ccsd, RETRY_MS)))
 			ccsd = clu_client_close(ccsd);
+		(void)flock(pending, LOCK_EX);
 		done = ccsd && run_round(s, &round);
 		/* lvmlocks.service has started without the volume groups on a late disk. */
 		if (ready && round.added && clu_capture(lock_start, LOCK_START_S, NULL, NULL))
 			gnbd_error("the shared volume groups are not started: systemctl restart lvmlocks");
+		if (!round.missing)
+			(void)flock(pending, LOCK_UN);
 		if (!ready && (!round.holds_start || nbd_now_ms() >= ready_ms)) {
 			if (round.holds_start)
 				gnbd_error("the start goes on without %s, which is tried again", ccsd ? "an import" : "ccsd");

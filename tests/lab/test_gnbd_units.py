@@ -4,6 +4,7 @@ import os
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_systemd, wait_for
+from hawserlab.lab_agents import Resource
 
 pytestmark = [pytest.mark.needs("gnbd_serv", "gnbd_import"),
               pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")]
@@ -16,7 +17,8 @@ RECEIVER = """#!/bin/sh
 state=$(cat)
 name=$(echo "$state" | sed -n 's/^name=//p')
 uri="nbds://n2@n1:14567/$name?tls-psk-file=/run/own.psk"
-{1}/sbin/gnbd_import -q --psk-file /run/own.psk && nbdinfo --size "$uri" >/dev/null && mkdir -p {0} || exit
+{1}/sbin/gnbd_import -q --psk-file /run/own.psk && nbdinfo --size "$uri" >/dev/null || exit
+mkdir -p {0} /run/disk-$name
 echo "$state" >{0}$name
 exec systemd-run -q /usr/bin/python3 /etc/cluster/connect.py $name "$uri"
 """.format(STATE, lab_cluster.STAGE)
@@ -115,7 +117,11 @@ def test_edits_are_followed(cluster):
     assert imports(n2) == []
     assert "late does not work on n2\n   cause:  it has not been imported from n1" in sh(n2, "clustat --problems; :")
     assert "n1 does not export late" in sh(n1, "clustat --problems; :")
+    user = Resource(n2, "fs", "user", {"source": "/run/disk-late", "mountpoint": "/run/user-of-late"})
+    n2.run("setsid", "-f", *user.argv("start"), check=True)
+    wait_for(lambda: n2.pids_of("flock"), "a start that waits for the import", timeout=60)
     sh(n1, "truncate -s 1M /var/lib/late.img")
+    wait_for(lambda: not n2.run(*user.argv("status")).code, "the mount", timeout=60, every=1)
     wait_said(n2, "created gnbd device late")
     assert imports(n2) == ["late"]
     assert journal(n2).count("does not export late") == 1

@@ -147,8 +147,10 @@ class Judge:
                 if not seen[name].things:
                     self.emptied.add(name)
 
-    def served(self, outage: Outage) -> bool:
-        since = outage.begin - SERVED_SECONDS
+    def served(self, outage: Outage, everything: list[Outage]) -> bool:
+        """What the node served before its last boot does not count."""
+        since = max([outage.begin - SERVED_SECONDS]
+                    + [o.end for o in everything if o.node == outage.node and o.end <= outage.begin])
         ends = [when for when, _ in self.history[1:]] + [life_power.FOREVER]
         return any(node == outage.node for (begin, places), end in zip(self.history, ends)
                    if begin <= outage.begin and end >= since for _, node, _ in places)
@@ -175,7 +177,7 @@ class Judge:
                 continue
             if life_power.all_were_off(outage, everything, (node.name for node in self.site.members)):
                 self.report(2, "all nodes off", "%s %s, and then no node had power" % (outage.node, outage.cause))
-            elif self.served(outage):
+            elif self.served(outage, everything):
                 self.report(2, "serving node off", "%s %s, although it served and no fault concerned it"
                             % (outage.node, outage.cause))
             elif not self.was_unknown(outage, everything):

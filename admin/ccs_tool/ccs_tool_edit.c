@@ -21,37 +21,44 @@
 
 #define ASK_S 20 /* for names to resolve, and the other nodes to answer */
 
+static struct clu_usage table_of(const struct ccs_edit_spec *s)
+{
+	static const struct clu_usage_option common[] = {
+		{ 'c', true, "configfile", "=FILE", "the file to change (default: this node's cluster.conf)" },
+		{ 'o', true, "outputfile", "=FILE", "write to this file, - for the standard output" },
+		{ 'C', true, "no_ccs", "", "do not run \"ccs_tool update\" afterwards" },
+		{ 'F', true, "force_ccs", "", "run it also when the result is in another file" },
+		{ 'Q', false, "force", "", "even if the members lose quorum" },
+		{ 'D', false, "dry-run", "", "show what the update would do, and change nothing" },
+		{ 'W', false, "wait", "", "exit with 2 unless it is in force on every member, and for every service" },
+		{ 'h', true, "help", "", "this text" },
+	};
+	struct clu_usage u = { .head = "", .tail = "", .column = 25 };
+	unsigned n = 0;
+
+	for (; s->options && s->options[n].name; n++)
+		u.options[n] = s->options[n];
+	memcpy(u.options + n, common, sizeof(common));
+	return u;
+}
+
 static void usage(const struct ccs_edit_spec *s)
 {
-	printf("Usage: ccs_tool %s [options] %s\n%s"
-	       "  -c, --configfile=FILE  the file to change (default: %s)\n"
-	       "  -o, --outputfile=FILE  write to this file, - for the standard output\n"
-	       "  -C, --no_ccs           do not run \"ccs_tool update\" afterwards\n"
-	       "  -F, --force_ccs        run it also when the result is in another file\n"
-	       "      --force            even if the members lose quorum\n"
-	       "      --dry-run          show what the update would do, and change nothing\n"
-	       "      --wait             exit with 2 unless it is in force on every member, and for every service\n"
-	       "  -h, --help             this text\n",
-		s->name, s->usage, s->help, clu_path(CLU_PATH_CONF));
+	const struct clu_usage u = table_of(s);
+
+	printf("Usage: ccs_tool %s [options] %s\n", s->name, s->usage);
+	clu_usage_print(&u);
 }
 
 /* false: the usage was printed. */
 static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "configfile", required_argument, NULL, 'c' }, { "outputfile", required_argument, NULL, 'o' },
-		{ "no_ccs", no_argument, NULL, 'C' }, { "force_ccs", no_argument, NULL, 'F' },
-		{ "nodeid", required_argument, NULL, 'n' }, { "votes", required_argument, NULL, 'v' },
-		{ "altname", required_argument, NULL, 'a' }, { "fence_type", required_argument, NULL, 'f' },
-		{ "dry-run", no_argument, NULL, 'D' }, { "wait", no_argument, NULL, 'W' },
-		{ "force", no_argument, NULL, 'Q' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
-	char letters[64];
+	const struct clu_usage u = table_of(s);
+	const struct clu_getopt_spec spec = clu_usage_spec(&u);
 	int c;
 
-	snprintf(letters, sizeof(letters), "c:o:CFh%s", s->letters);
 	e->in = clu_path(CLU_PATH_CONF);
-	while ((c = clu_getopt(argc, argv, letters, longs, "conafdistpvxr", 1)) >= 0) {
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "conafdistpvxr", 1)) >= 0) {
 		if (c == 'c') {
 			e->in = optarg;
 		} else if (c == 'o') {
@@ -66,7 +73,7 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 			e->wait = true;
 		} else if (c == 'F') {
 			e->force_ccs = true;
-		} else if (c != 'h' && c != '?' && strchr(s->letters, c)) {
+		} else if (c != 'h' && c >= 'a' && c <= 'z') {
 			e->opt[c - 'a'] = optarg ? optarg : "";
 		} else {
 			usage(s);

@@ -16,6 +16,7 @@
 #include <stdint.h>
 
 #include "ccs_tool_doc.h"
+#include "clu_usage.h"
 
 struct ccs_edit {
 	const char *in, *out;
@@ -30,12 +31,13 @@ struct ccs_edit {
 
 #define CCS_OPT(e, letter) ((e)->opt[(letter) - 'a'])
 
+#define CCS_OPTIONS(...) ((const struct clu_usage_option[]){ __VA_ARGS__, { .name = NULL } })
+
 struct ccs_edit_spec {
 	const char *name;
 	const char *usage;		/* words behind the options */
 	int min_words, max_words;
-	const char *letters;		/* its own options, as for getopt */
-	const char *help;		/* their lines in the usage */
+	const struct clu_usage_option *options; /* its own, up to a row without a name; may be NULL */
 	int (*what)(struct ccs_edit *e);	/* changes the tree. 0, 1: nothing to do, or a negative errno after it has said why */
 };
 

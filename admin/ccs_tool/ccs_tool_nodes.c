@@ -38,14 +38,14 @@ static int set_words(struct ccs_edit *e, int from, xmlNode *n)
 static bool number(const char *s, unsigned long min, unsigned long max)
 {
 	return *s && strspn(s, "0123456789") == strlen(s) && strlen(s) <= 10 && strtoul(s, NULL, 10) >= min &&
-		strtoul(s, NULL, 10) <= max;
+	       strtoul(s, NULL, 10) <= max;
 }
 
 /* ---- what depends on the number of nodes ---- */
 
 struct votes {
-	unsigned long nodes, all;	/* all: with those of the quorum disk */
-	unsigned long voters;		/* nodes with a vote */
+	unsigned long nodes, all; /* all: with those of the quorum disk */
+	unsigned long voters; /* nodes with a vote */
 };
 
 static struct votes count_votes(const struct ccs_edit *e)
@@ -165,8 +165,9 @@ static void leave_all(xmlNode *parent, const char *elem, const char *what, const
 static bool has_device(const xmlNode *n, const char *name)
 {
 	for (const xmlNode *k = n ? n->children : NULL; k; k = k->next)
-		if (k->type == XML_ELEMENT_NODE && ((!strcmp((const char *)k->name, "device") && !strcmp(ccs_doc_attr(k, "name"), name)) ||
-		    has_device(k, name)))
+		if (k->type == XML_ELEMENT_NODE &&
+			((!strcmp((const char *)k->name, "device") && !strcmp(ccs_doc_attr(k, "name"), name)) ||
+				has_device(k, name)))
 			return true;
 	return false;
 }
@@ -200,7 +201,8 @@ static int add_node(struct ccs_edit *e)
 	ccs_doc_set(n, "votes", votes);
 	ccs_doc_set(n, "nodeid", nodeid);
 	fit_votes(e, before);
-	if (before.nodes && ccs_doc_set_patience(&e->d, is_two_node(ccs_doc_child(xmlDocGetRootElement(e->d.xml), "cman"))) && e->update)
+	if (before.nodes && ccs_doc_set_patience(&e->d, is_two_node(ccs_doc_child(xmlDocGetRootElement(e->d.xml), "cman"))) &&
+		e->update)
 		fprintf(stderr, "ccs_tool: <fence_daemon> now waits for nodes that start late\n");
 	if (CCS_OPT(e, 'a'))
 		ccs_doc_set(ccs_doc_add(n, "altname"), "name", CCS_OPT(e, 'a'));
@@ -226,7 +228,7 @@ static int add_fence(struct ccs_edit *e)
 	return set_words(e, 2, n);
 }
 
-static int delete(struct ccs_edit *e, const char *parent, const char *elem, const char *what)
+static int delete_entry(struct ccs_edit *e, const char *parent, const char *elem, const char *what)
 {
 	xmlNode *n = ccs_doc_find(ccs_doc_child(xmlDocGetRootElement(e->d.xml), parent), elem, "name", e->words[0]);
 
@@ -241,7 +243,7 @@ static int del_node(struct ccs_edit *e)
 {
 	xmlNode *root = xmlDocGetRootElement(e->d.xml);
 	struct votes before = count_votes(e);
-	int r = delete(e, "clusternodes", "clusternode", "node");
+	int r = delete_entry(e, "clusternodes", "clusternode", "node");
 
 	if (r < 0)
 		return r;
@@ -263,18 +265,19 @@ static int del_fence(struct ccs_edit *e)
 	for (const xmlNode *n = ccs_doc_child(nodes, "clusternode"); n; n = n->next)
 		if (n->type == XML_ELEMENT_NODE && has_device(n, e->words[0]) && ccs_edit_in_use(e, "fence type", n) < 0)
 			return -EINVAL;
-	return delete(e, "fencedevices", "fencedevice", "fence type");
+	return delete_entry(e, "fencedevices", "fencedevice", "fence type");
 }
 
 static const struct ccs_edit_spec specs[] = {
-	{ "addnode", "NAME [parameter=value]...", 1, MAX_WORDS, "n:v:a:f:",
-		"  -n, --nodeid=N         its number, required\n"
-		"  -v, --votes=N          its votes (default: 1)\n"
-		"  -a, --altname=NAME     its name on a second network\n"
-		"  -f, --fence_type=NAME  the fence device of the list in the file; parameters are for this node\n", add_node },
-	{ "delnode", "NAME", 1, 1, "", "", del_node },
-	{ "addfence", "NAME AGENT [parameter=value]...", 2, MAX_WORDS, "", "", add_fence },
-	{ "delfence", "NAME", 1, 1, "", "", del_fence },
+	{ "addnode", "NAME [parameter=value]...", 1, MAX_WORDS,
+		CCS_OPTIONS({ 'n', true, "nodeid", "=N", "its number, required" },
+			{ 'v', true, "votes", "=N", "its votes (default: 1)" },
+			{ 'a', true, "altname", "=NAME", "its name on a second network" },
+			{ 'f', true, "fence_type", "=NAME", "the fence device of the list in the file; parameters are for this node" }),
+		add_node },
+	{ "delnode", "NAME", 1, 1, NULL, del_node },
+	{ "addfence", "NAME AGENT [parameter=value]...", 2, MAX_WORDS, NULL, add_fence },
+	{ "delfence", "NAME", 1, 1, NULL, del_fence },
 };
 
 int ccs_tool_nodes(int argc, char **argv)

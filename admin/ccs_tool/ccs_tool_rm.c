@@ -225,30 +225,34 @@ static int maintenance(struct ccs_edit *e)
 }
 
 static const struct ccs_edit_spec specs[] = {
-	{ "addscript", "NAME PATH", 2, 2, "", "", add_script },
-	{ "delscript", "NAME", 1, 1, "", "", del_script },
-	{ "addip", "ADDRESS", 1, 1, "", "", add_ip },
-	{ "delip", "ADDRESS", 1, 1, "", "", del_ip },
-	{ "addfs", "NAME DEVICE MOUNTPOINT", 3, 3, "t:p:kus",
-		"  -t TYPE                its type (default: ext3)\n"
-		"  -p OPTIONS             options of the mount\n"
-		"  -k                     check it before each mount\n"
-		"  -u                     end who uses it when it is unmounted\n"
-		"  -s                     reset the machine when it cannot be unmounted\n", add_fs },
-	{ "delfs", "NAME", 1, 1, "", "", del_fs },
-	{ "addservice", "NAME", 1, 1, "a:d:x:r:f:s:i:",
-		"  -a 0|1                 start it by itself (default: 1)\n"
-		"  -d DOMAIN              its failover domain\n"
-		"  -x 0|1                 alone on its node (default: 0)\n"
-		"  -r POLICY              restart, relocate (default) or disable\n"
-		"  -f FS, -i ADDRESS, -s SCRIPT\n"
-		"                         resources of the file; the others stand in the file system\n", add_service },
-	{ "delservice", "NAME", 1, 1, "", "", del_service },
-	{ "addfdomain", "NAME NODE...", 2, MAX_NODES + 1, "pr",
-		"  -p                     the nodes are in the order of preference\n"
-		"  -r                     only on these nodes\n", add_domain },
-	{ "delfdomain", "NAME", 1, 1, "", "", del_domain },
-	{ "maintenance", "on|off", 1, 1, "", "", maintenance },
+	{ "addscript", "NAME PATH", 2, 2, NULL, add_script },
+	{ "delscript", "NAME", 1, 1, NULL, del_script },
+	{ "addip", "ADDRESS", 1, 1, NULL, add_ip },
+	{ "delip", "ADDRESS", 1, 1, NULL, del_ip },
+	{ "addfs", "NAME DEVICE MOUNTPOINT", 3, 3,
+		CCS_OPTIONS({ 't', true, "", " TYPE", "its type (default: ext3)" },
+			{ 'p', true, "", " OPTIONS", "options of the mount" },
+			{ 'k', true, "", "", "check it before each mount" },
+			{ 'u', true, "", "", "end who uses it when it is unmounted" },
+			{ 's', true, "", "", "reset the machine when it cannot be unmounted" }),
+		add_fs },
+	{ "delfs", "NAME", 1, 1, NULL, del_fs },
+	{ "addservice", "NAME", 1, 1,
+		CCS_OPTIONS({ 'a', true, "", " 0|1", "start it by itself (default: 1)" },
+			{ 'd', true, "", " DOMAIN", "its failover domain" },
+			{ 'x', true, "", " 0|1", "alone on its node (default: 0)" },
+			{ 'r', true, "", " POLICY", "restart, relocate (default) or disable" },
+			{ 'f', true, "", " FS", "a file system of <resources>; the others stand in it" },
+			{ 'i', true, "", " ADDRESS", "an address of <resources>" },
+			{ 's', true, "", " SCRIPT", "a script of <resources>" }),
+		add_service },
+	{ "delservice", "NAME", 1, 1, NULL, del_service },
+	{ "addfdomain", "NAME NODE...", 2, MAX_NODES + 1,
+		CCS_OPTIONS({ 'p', true, "", "", "the nodes are in the order of preference" },
+			{ 'r', true, "", "", "only on these nodes" }),
+		add_domain },
+	{ "delfdomain", "NAME", 1, 1, NULL, del_domain },
+	{ "maintenance", "on|off", 1, 1, NULL, maintenance },
 };
 
 int ccs_tool_rm(int argc, char **argv)

@@ -301,7 +301,7 @@ static const struct verb verbs[] = {
 
 int ccs_tool_set(int argc, char **argv)
 {
-	struct ccs_edit_spec spec = { .min_words = 1, .max_words = MAX_WORDS, .letters = "", .what = edit };
+	struct ccs_edit_spec spec = { .min_words = 1, .max_words = MAX_WORDS, .what = edit };
 	bool help = false;
 	int code;
 
@@ -311,7 +311,7 @@ int ccs_tool_set(int argc, char **argv)
 		help |= !strcmp(argv[i], "-h") || !strcmp(argv[i], "--help");
 	spec.name = run.verb->name;
 	spec.usage = run.verb->usage;
-	spec.help = run.verb->help;
+	spec.options = CCS_OPTIONS(CLU_USAGE_TEXT(0, run.verb->help));
 	code = ccs_edit_run(&spec, 1, argc, argv);
 	/* The historical commands exit with 0 after their usage. A script would take that for success. */
 	if (!run.ran)

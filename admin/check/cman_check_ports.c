@@ -60,12 +60,13 @@ static bool holds(const char *pid, const char *wanted)
 	return found;
 }
 
-/* "process 12 (named)", or why that is not known. */
-static void find_holder(unsigned port, char *ret, size_t size)
+/* Writes "process 12 (named)", or why that is not known. Returns the pid, or 0. */
+static int find_holder(unsigned port, char *ret, size_t size)
 {
 	unsigned long inode = find_inode("/proc/net/udp", port);
 	char wanted[64];
 	DIR *d = opendir("/proc");
+	int pid = 0;
 
 	if (!inode)
 		inode = find_inode("/proc/net/udp6", port);
@@ -81,10 +82,12 @@ static void find_holder(unsigned port, char *ret, size_t size)
 		(void)clu_store_read(path, 64, &comm);
 		snprintf(ret, size, "process %.20s (%.*s)", e->d_name, (int)strcspn(clu_buf_text(&comm), "\n"), clu_buf_text(&comm));
 		clu_buf_free(&comm);
+		pid = atoi(e->d_name);
 		break;
 	}
 	if (d)
 		closedir(d);
+	return pid;
 }
 
 /* 0, or negative errno of a bind; -EADDRNOTAVAIL is another part's finding. */
@@ -114,9 +117,9 @@ static void check_port(const struct cman_plan *p, unsigned link, unsigned port, 
 	if (!r) {
 		cman_check_add(ret, "ports", CMAN_FINE, NULL, "UDP port %u of %s is free", port, addr);
 	} else if (r == -EADDRINUSE) {
-		find_holder(port, holder, sizeof(holder));
+		pid = find_holder(port, holder, sizeof(holder));
 		cman_check_add(ret, "ports", CMAN_FAULT, NULL, "UDP port %u of %s is taken by %s", port, addr, holder);
-		if (sscanf(holder, "process %d", &pid) == 1)
+		if (pid)
 			cman_check_remedy(ret, "end it: kill %d; or choose another cman/@port in cluster.conf", pid);
 		else
 			cman_check_remedy(ret, "end it: ss -ulpn sport = %u; or choose another cman/@port in cluster.conf", port);

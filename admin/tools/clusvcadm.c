@@ -16,6 +16,7 @@
 #include "clu_args.h"
 #include "clu_client.h"
 #include "clu_stdout.h"
+#include "clu_usage.h"
 #include "clusvcadm_copies.h"
 #include "clusvcadm_drain.h"
 #include "clusvcadm_dry.h"
@@ -39,34 +40,52 @@ static const struct verb {
 
 static const struct verb accept_loss = { 'e', "accept_loss", "trying to enable" };
 
+static const struct clu_usage options = {
+	.head = "Usage: clusvcadm COMMAND [--dry-run [--json]]\n\nResource Group Control Commands:\n",
+	.tail = "\nManual: man 8 clusvcadm\n",
+	.column = 29,
+	.options = {
+		{ 'e', true, "", " GROUP", "enable: start it here, or where -m or -F says" },
+		{ 'd', true, "", " GROUP", "disable: stop it and keep it stopped" },
+		{ 'r', true, "", " GROUP", "relocate: to the node of -m, or to the best other node" },
+		{ 'M', true, "", " GROUP", "migrate a virtual machine live, to the node of -m" },
+		{ 'R', true, "", " GROUP", "restart on its owner" },
+		{ 's', true, "", " GROUP", "stop until the next event" },
+		{ 'Z', true, "", " GROUP", "freeze: leave it alone, whatever happens" },
+		{ 'U', true, "", " GROUP", "unfreeze" },
+		{ 'c', true, "", " GROUP", "convalesce: start what was switched off as non-critical" },
+		{ 'B', false, "failback", " GROUP", "move it to the node that its failover domain prefers" },
+		{ 'P', false, "drop-standbys", " GROUP", "on the primary, for agents: record that no standby is in sync" },
+		{ 'N', false, "drain", " NODE", "no service starts on NODE, and what runs there moves away" },
+		{ 'O', false, "undrain", " NODE", "end that" },
+		{ 'W', false, "why", " GROUP", "why it is where it is: the rule for each node, and its last moves" },
+		CLU_USAGE_TEXT(0, "\nResource Group Locking (for cluster Shutdown / Debugging):\n"),
+		{ 'l', true, "", "", "lock" },
+		{ 'u', true, "", "", "unlock" },
+		{ 'S', true, "", "", "show the lock state" },
+		CLU_USAGE_TEXT(0, "\nOptions:\n"),
+		{ 'm', true, "", " NODE", NULL },
+		{ 'n', true, "", " NODE", "target member; of a service with instances, the instance of that node" },
+		{ 'F', true, "", "", "place by the rules of the failover domain" },
+		{ 'X', false, "force", "",
+			"with -d: disable a failed service even if its stop fails again; stop it by hand first\n"
+			"with -r or -M: move it even to a node where it is expected to fail" },
+		{ 'A', false, "accept-loss", "", "with -e and -m: promote the copy on NODE, even if it lacks acknowledged writes" },
+		{ 'Y', false, "reason", " TEXT", "with -d or -Z: record why, beside who and when" },
+		{ 'w', false, "wait", "", "with --drain: until its services have moved" },
+		{ 'D', false, "dry-run", "", "with any command: what it would do and why, with nothing done" },
+		{ 'j', false, "json", "", "with --why or --dry-run: as JSON" },
+		{ 'q', true, "", "", "no output" },
+		{ 'V', true, "", "", NULL },
+		{ 'v', true, "version", "", "version" },
+		{ 'h', true, "", "", "this text, with exit code 1" },
+		{ 'H', false, "help", "", "this text" },
+	},
+};
+
 static int usage(FILE *f, int code)
 {
-	fprintf(f, "Usage: clusvcadm COMMAND [--dry-run [--json]]\n\nResource Group Control Commands:\n"
-		"  -e GROUP [-m NODE | -F]  enable: start it here, on NODE, or where its failover domain says\n"
-		"  -d GROUP                 disable: stop it and keep it stopped\n"
-		"  -r GROUP [-m NODE]       relocate: to NODE or the best other node\n"
-		"  -M GROUP -m NODE         migrate: live, for virtual machines\n"
-		"  -R GROUP                 restart on its owner\n"
-		"  -s GROUP                 stop until the next event\n"
-		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
-		"  --force                  with -d: disable a failed service even if its stop fails again; stop it by hand first\n"
-		"                           with -r or -M: move it even to a node where it is expected to fail\n"
-		"  --accept-loss            with -e and -m: promote the copy on NODE, even if it lacks acknowledged writes\n"
-		"  --drop-standbys GROUP    on the primary, for agents: record that no standby is in sync\n"
-		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
-		"  -c GROUP                 convalesce: start what was switched off as non-critical\n"
-		"  --failback GROUP         move it to the node that its failover domain prefers\n"
-		"  --drain NODE [--wait]    no service starts on NODE, and what runs there moves away; --undrain NODE ends that\n"
-		"  --why GROUP [--json]     why it is where it is: the rule for each node, and its last moves\n"
-		"  --dry-run                with any command: what it would do and why, with nothing done\n"
-		"  -m NODE, -n NODE         target member; of a service with instances, the instance of that node\n"
-		"  -F                       place by the rules of the failover domain\n"
-		"  -q                       no output\n"
-		"  -v, -V, --version        version\n"
-		"  -h, --help               this text\n\n"
-		"Resource Group Locking (for cluster Shutdown / Debugging):\n"
-		"  -l, -u, -S               lock, unlock, show lock state\n\n"
-		"Manual: man 8 clusvcadm\n");
+	clu_usage_write(f, &options);
 	return code;
 }
 
@@ -304,15 +323,7 @@ static int locking(bool lock)
 
 int main(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "version", no_argument, NULL, 'v' }, { "help", no_argument, NULL, 'H' },
-		{ "why", required_argument, NULL, 'W' }, { "json", no_argument, NULL, 'j' },
-		{ "dry-run", no_argument, NULL, 'D' }, { "drain", required_argument, NULL, 'N' },
-		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' },
-		{ "reason", required_argument, NULL, 'Y' }, { "failback", required_argument, NULL, 'B' },
-		{ "accept-loss", no_argument, NULL, 'A' }, { "drop-standbys", required_argument, NULL, 'P' },
-		{ "force", no_argument, NULL, 'X' }, { NULL, 0, NULL, 0 },
-	};
+	const struct clu_getopt_spec spec = clu_usage_spec(&options);
 	const struct verb *v = NULL;
 	const char *node = NULL, *drained = NULL, *reason = NULL;
 	bool why = false, on = false, force = false, accepts = false;
@@ -320,7 +331,7 @@ int main(int argc, char **argv)
 	int c, lock = 0;
 
 	clu_stdout_watch("clusvcadm");
-	while ((c = clu_getopt(argc, argv, "lSue:M:d:r:n:c:m:FvVR:s:Z:U:qh", longs, "eMdrncmRsZUWNOBYP", 1)) != -1) {
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "eMdrncmRsZUWNOBYP", 1)) != -1) {
 		switch (c) {
 		case 'l':
 		case 'u':

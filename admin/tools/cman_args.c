@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "clu_args.h"
+#include "clu_usage.h"
 #include "cman_debug.h"
 
 enum long_only { OPT_MAKE_KEY = 256, OPT_PRINT_CONF, OPT_APPLY, OPT_WATCH, OPT_MARGIN, OPT_WAIT_LINK, OPT_UPGRADE };
@@ -25,80 +26,90 @@ static const struct { const char *name; enum cman_op op; const char *options; } 
 	{ "reload", CMAN_OP_RELOAD, "D" }, { "check", CMAN_OP_CHECK, "npkmcNve2Pdj" }, { "tune", CMAN_OP_TUNE, "tj" },
 };
 
-/* Per operation, so that -h behind a word can show its part alone. */
-static const struct { enum cman_op op; const char *text; } usage[] = {
-	{ CMAN_OP_NONE,
-	"Usage: cman_tool [options] join|leave|kill|expected|votes|nodes|services|status|wait|version|debug|reload|check|tune|keygen|report\n"
-	"\n" },
-	{ CMAN_OP_JOIN,
-	"join        start corosync with what cluster.conf says and become a member\n"
-	"  -w, --wait              wait until this node is a member\n"
-	"  -q, --wait-quorate      wait until the cluster is quorate\n"
-	"  -t, --timeout SECONDS   limit of the wait (exit code 2 when it passes)\n"
-	"  -n, --name NAME         which clusternode this machine is (default: found out)\n"
-	"  -N, --nodeid ID         node id, in place of the configured one\n"
-	"  -c, --cluster NAME      cluster name, in place of the configured one\n"
-	"  -v, --votes N           votes of this node\n"
-	"  -e, --expected N        expected votes\n"
-	"  -2                      two-node mode (needs -e 1)\n"
-	"  -m, --multicast ADDR    multicast address (transport udp)\n"
-	"  -p, --port PORT         UDP port\n"
-	"  -k, --keyfile FILE      key file\n"
-	"  -C MODULE               where cluster.conf comes from: xmlconfig (ccsd's if it runs, else the file; the\n"
-	"                          default), ccsconfig (ccsd must run)\n"
-	"  -X                      without cluster.conf: built-in values, a cluster of this node alone\n"
-	"  -P                      no real-time priority for corosync\n"
-	"  -D[fail|warn|none]      what an invalid cluster.conf does (default fail; bare -D: none)\n"
-	"  -d                      debug messages of corosync\n"
-	"  -A, -z, -o NAME         taken, and without meaning\n"
-	"      --wait-link         before that, wait without limit for this node's address and link (default: 30 s)\n"
-	"      --make-key          make a missing key also where this node is quorate alone\n"
-	"      --print-conf        only print the corosync.conf that would be used\n" },
-	{ CMAN_OP_LEAVE,
-	"leave       end corosync on this node, in order\n"
-	"  -w, --wait, -t          wait until it has ended\n"
-	"  remove                  the others lower their expected votes\n"
-	"  force                   also while fenced or rgmanager is active\n" },
-	{ CMAN_OP_STATUS, "status      state of the cluster as this node sees it\n" },
-	{ CMAN_OP_NODES,
-	"nodes       all nodes\n"
-	"  -a, --addresses         with addresses\n"
-	"  -f, --fenced            with their last fencing\n"
-	"  -F, --format LIST       only these fields: id,name,type,addr,votes,exp,state\n"
-	"  -n, --name NAME         only this node (may be repeated)\n" },
-	{ CMAN_OP_SERVICES, "services    groups of daemons that this node takes part in\n" },
-	{ CMAN_OP_WAIT, "wait        wait until this node is a member; -q: until quorate; -t SECONDS\n" },
-	{ CMAN_OP_KILL, "kill        -n NAME...: order nodes out of the cluster\n" },
-	{ CMAN_OP_EXPECTED, "expected    -e N: set the expected votes of the whole cluster\n" },
-	{ CMAN_OP_VOTES, "votes       -v N [-n NAME]: set the votes of a node\n" },
-	{ CMAN_OP_VERSION,
-	"version     version of this interface and of the configuration\n"
-	"  -r, -rN                 spread this node's cluster.conf (of version N) and have all nodes take it over\n"
-	"  -S                      with -r: it is spread already\n" },
-	{ CMAN_OP_DEBUG, "debug       -d[MASK]: debug messages of corosync on this node (4 membership, 8 daemon, 16 all; 0 off)\n" },
-	{ CMAN_OP_RELOAD, "reload      have the running corosync take over the configuration in force, on all nodes\n" },
-	{ CMAN_OP_CHECK, "check       look for what would keep this node from joining; -n, -p, -k, -m as with join\n"
-	"      --upgrade           say what changes when this node restarts with this release\n" },
-	{ CMAN_OP_TUNE,
-	"tune        watch the running cluster, and say how short its token could be\n"
-	"  -t, --timeout SECONDS   how long (60)\n"
-	"      --margin N          the token is N times as long as the worst that was seen (3)\n"
-	"      --apply             write token and consensus to cluster.conf; corosync takes them over as it runs\n"
-	"      --watch             go on, and warn when the token in force was nearly too short\n" },
-	{ CMAN_OP_KEYGEN, "keygen      [FILE]: make the key of the cluster\n" },
-	{ CMAN_OP_REPORT, "report      [--since TIME] [--until TIME] [--local] [FILE]: collect the state and logs of all nodes, without secrets\n" },
-	{ CMAN_OP_NONE,
-	"\n"
-	"  -j, --json              status, nodes, services, version, check, tune: as JSON\n"
-	"  -h, --help              this text, or the part of the operation before it\n"
-	"  -V, --version           version of the program\n" },
+/* The options behind a text belong to its operation. An option may be listed for several. */
+static const struct clu_usage usage = {
+	.head = "Usage: cman_tool [options] "
+		"join|leave|kill|expected|votes|nodes|services|status|wait|version|debug|reload|check|tune|keygen|report\n\n",
+	.tail = "",
+	.column = 26,
+	.options = {
+		CLU_USAGE_TEXT(CMAN_OP_JOIN, "join        start corosync with what cluster.conf says and become a member\n"),
+		{ 'w', true, "wait", "", "wait until this node is a member" },
+		{ 'q', true, "wait-quorate", "", "wait until the cluster is quorate" },
+		{ 't', true, "timeout", " SECONDS", "limit of the wait (exit code 2 when it passes)" },
+		{ 'n', true, "name", " NAME", "which clusternode this machine is (default: found out)" },
+		{ 'N', true, "nodeid", " ID", "node id, in place of the configured one" },
+		{ 'c', true, "cluster", " NAME", "cluster name, in place of the configured one" },
+		{ 'v', true, "votes", " N", "votes of this node" },
+		{ 'e', true, "expected", " N", "expected votes" },
+		{ '2', true, "", "", "two-node mode (needs -e 1)" },
+		{ 'm', true, "multicast", " ADDR", "multicast address (transport udp)" },
+		{ 'p', true, "port", " PORT", "UDP port" },
+		{ 'k', true, "keyfile", " FILE", "key file" },
+		{ 'C', true, "", " MODULE",
+			"where cluster.conf comes from: xmlconfig (ccsd's if it runs, else the file; the\n"
+			"default), ccsconfig (ccsd must run)" },
+		{ 'X', true, "", "", "without cluster.conf: built-in values, a cluster of this node alone" },
+		{ 'P', true, "", "", "no real-time priority for corosync" },
+		{ 'D', true, "", "[fail|warn|none]", "what an invalid cluster.conf does (default fail; bare -D: none)" },
+		{ 'd', true, "", "[MASK]", "debug messages of corosync" },
+		{ 'A', true, "", "", NULL },
+		{ 'z', true, "", "", NULL },
+		{ 'o', true, "", " NAME", "taken, and without meaning" },
+		{ OPT_WAIT_LINK, false, "wait-link", "", "before that, wait without limit for this node's address and link (default: 30 s)" },
+		{ OPT_MAKE_KEY, false, "make-key", "", "make a missing key also where this node is quorate alone" },
+		{ OPT_PRINT_CONF, false, "print-conf", "", "only print the corosync.conf that would be used" },
+		CLU_USAGE_TEXT(CMAN_OP_LEAVE, "leave       end corosync on this node, in order\n"),
+		{ 'w', true, "wait", "", "wait until it has ended; -t limits that" },
+		CLU_USAGE_TEXT(CMAN_OP_LEAVE, "  remove                  the others lower their expected votes\n"),
+		CLU_USAGE_TEXT(CMAN_OP_LEAVE, "  force                   also while fenced or rgmanager is active\n"),
+		CLU_USAGE_TEXT(CMAN_OP_STATUS, "status      state of the cluster as this node sees it\n"),
+		CLU_USAGE_TEXT(CMAN_OP_NODES, "nodes       all nodes\n"),
+		{ 'a', true, "addresses", "", "with addresses" },
+		{ 'f', true, "fenced", "", "with their last fencing" },
+		{ 'F', true, "format", " LIST", "only these fields: id,name,type,addr,votes,exp,state" },
+		{ 'n', true, "name", " NAME", "only this node (may be repeated)" },
+		CLU_USAGE_TEXT(CMAN_OP_SERVICES, "services    groups of daemons that this node takes part in\n"),
+		CLU_USAGE_TEXT(CMAN_OP_WAIT, "wait        wait until this node is a member; -q: until quorate; -t SECONDS\n"),
+		CLU_USAGE_TEXT(CMAN_OP_KILL, "kill        -n NAME...: order nodes out of the cluster\n"),
+		CLU_USAGE_TEXT(CMAN_OP_EXPECTED, "expected    -e N: set the expected votes of the whole cluster\n"),
+		CLU_USAGE_TEXT(CMAN_OP_VOTES, "votes       -v N [-n NAME]: set the votes of a node\n"),
+		CLU_USAGE_TEXT(CMAN_OP_VERSION, "version     version of this interface and of the configuration\n"),
+		{ 'r', true, "", "[N]", "spread this node's cluster.conf (of version N) and have all nodes take it over" },
+		{ 'S', true, "", "", "with -r: it is spread already" },
+		CLU_USAGE_TEXT(CMAN_OP_DEBUG,
+			"debug       -d[MASK]: debug messages of corosync on this node (4 membership, 8 daemon, 16 all; 0 off)\n"),
+		CLU_USAGE_TEXT(CMAN_OP_RELOAD,
+			"reload      have the running corosync take over the configuration in force, on all nodes\n"),
+		CLU_USAGE_TEXT(CMAN_OP_CHECK,
+			"check       look for what would keep this node from joining; -n, -p, -k, -m as with join\n"),
+		{ OPT_UPGRADE, false, "upgrade", "", "say what changes when this node restarts with this release" },
+		CLU_USAGE_TEXT(CMAN_OP_TUNE, "tune        watch the running cluster, and say how short its token could be\n"),
+		{ 't', true, "timeout", " SECONDS", "how long (60)" },
+		{ OPT_MARGIN, false, "margin", " N", "the token is N times as long as the worst that was seen (3)" },
+		{ OPT_APPLY, false, "apply", "", "write token and consensus to cluster.conf; corosync takes them over as it runs" },
+		{ OPT_WATCH, false, "watch", "", "go on, and warn when the token in force was nearly too short" },
+		CLU_USAGE_TEXT(CMAN_OP_KEYGEN, "keygen      [FILE]: make the key of the cluster\n"),
+		CLU_USAGE_TEXT(CMAN_OP_REPORT,
+			"report      [--since TIME] [--until TIME] [--local] [FILE]: collect the state and logs of all nodes, without secrets\n"),
+		CLU_USAGE_TEXT(CMAN_OP_NONE, "\n"),
+		{ 'j', true, "json", "", "status, nodes, services, version, check, tune: as JSON" },
+		{ 'h', true, "help", "", "this text, or the part of the operation before it" },
+		{ 'V', true, "version", "", "version of the program" },
+	},
 };
 
 static void print_usage(enum cman_op op)
 {
-	for (unsigned i = 0; i < sizeof(usage) / sizeof(usage[0]); i++)
-		if (op == CMAN_OP_NONE || usage[i].op == CMAN_OP_NONE || usage[i].op == op)
-			fputs(usage[i].text, stdout);
+	struct clu_usage part = usage;
+	int of = CMAN_OP_NONE;
+
+	for (struct clu_usage_option *o = part.options; o->name; o++) {
+		of = clu_usage_is_text(o) ? o->key : of;
+		if (op != CMAN_OP_NONE && of != CMAN_OP_NONE && of != (int)op)
+			o->help = "";
+	}
+	clu_usage_print(&part);
 }
 
 static int __attribute__((format(printf, 1, 2))) fail(const char *fmt, ...)
@@ -335,27 +346,12 @@ static enum cman_op op_of(int argc, char **argv)
 
 int cman_args_read(int argc, char **argv, struct cman_args *ret)
 {
-	static const struct option longs[] = {
-		{ "wait", no_argument, NULL, 'w' }, { "wait-quorate", no_argument, NULL, 'q' },
-		{ "timeout", required_argument, NULL, 't' }, { "name", required_argument, NULL, 'n' },
-		{ "nodeid", required_argument, NULL, 'N' }, { "cluster", required_argument, NULL, 'c' },
-		{ "votes", required_argument, NULL, 'v' }, { "expected", required_argument, NULL, 'e' },
-		{ "multicast", required_argument, NULL, 'm' }, { "port", required_argument, NULL, 'p' },
-		{ "keyfile", required_argument, NULL, 'k' }, { "addresses", no_argument, NULL, 'a' },
-		{ "fenced", no_argument, NULL, 'f' },
-		{ "format", required_argument, NULL, 'F' },
-		{ "make-key", no_argument, NULL, OPT_MAKE_KEY }, { "print-conf", no_argument, NULL, OPT_PRINT_CONF },
-		{ "apply", no_argument, NULL, OPT_APPLY }, { "watch", no_argument, NULL, OPT_WATCH },
-		{ "margin", required_argument, NULL, OPT_MARGIN }, { "wait-link", no_argument, NULL, OPT_WAIT_LINK },
-		{ "upgrade", no_argument, NULL, OPT_UPGRADE },
-		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' },
-		{ "version", no_argument, NULL, 'V' }, { NULL, 0, NULL, 0 },
-	};
+	const struct clu_getopt_spec spec = clu_usage_spec(&usage);
 	int letter;
 
 	*ret = (struct cman_args){ .timeout_s = -1, .debug_mask = -1, .reload_version = -1,
 				   .join = { .over = CMAN_NO_OVERRIDES, .validate = CMAN_VALIDATE_FAIL } };
-	while ((letter = clu_getopt(argc, argv, "m:v:e:2p:n:o:c:N:C:k:wqt:PXAD::zafF:r::Sd::jhV", longs, "evk", 1)) != -1) {
+	while ((letter = clu_getopt(argc, argv, spec.letters, spec.longs, "evk", 1)) != -1) {
 		if (letter == 'h') {
 			print_usage(op_of(argc, argv));
 			return 1;

@@ -3,48 +3,71 @@
 
 #include "clu_usage.h"
 
-#include <stdio.h>
+static int kind_of_argument(const struct clu_usage_option *o)
+{
+	if (*o->argument == '[')
+		return optional_argument;
+	return *o->argument ? required_argument : no_argument;
+}
 
 struct clu_getopt_spec clu_usage_spec(const struct clu_usage *u)
 {
 	struct clu_getopt_spec spec = { .letters = { u->quiet ? ':' : '\0' } };
 	char *letter = spec.letters + u->quiet;
+	struct option *next = spec.longs;
 
 	for (unsigned i = 0; i < CLU_USAGE_MAX && u->options[i].name; i++) {
 		const struct clu_usage_option *o = &u->options[i];
 
-		spec.longs[i] = (struct option){ o->name, *o->argument ? required_argument : no_argument, NULL, o->key };
-		if (o->is_letter)
-			*letter++ = (char)o->key;
-		if (o->is_letter && *o->argument)
+		if (*o->name)
+			*next++ = (struct option){ o->name, kind_of_argument(o), NULL, o->key };
+		if (!o->is_letter)
+			continue;
+		*letter++ = (char)o->key;
+		if (kind_of_argument(o) != no_argument)
+			*letter++ = ':';
+		if (kind_of_argument(o) == optional_argument)
 			*letter++ = ':';
 	}
 	return spec;
 }
 
-static void print_synonyms(const struct clu_usage_option *first, const struct clu_usage_option *last, int column)
+static void write_synonyms(FILE *f, const struct clu_usage_option *first, const struct clu_usage_option *last, int column)
 {
-	int width = printf("  ");
+	int width = fprintf(f, "  ");
 
 	for (const struct clu_usage_option *o = first; o <= last; o++)
-		width += o->is_letter ? printf("-%c, ", o->key) : printf("    ");
+		if (*o->name)
+			width += o->is_letter ? fprintf(f, "-%c, ", o->key) : fprintf(f, "    ");
+		else
+			width += fprintf(f, "-%c%s%s", o->key, o->argument, o < last ? ", " : "");
 	for (const struct clu_usage_option *o = first; o <= last; o++)
-		width += printf("--%s%s%s", o->name, o->argument, o < last ? ", " : "");
-	printf("%s%*s", width < column ? "" : "\n", width < column ? column - width : column, "");
+		if (*o->name)
+			width += fprintf(f, "--%s%s%s", o->name, o->argument, o < last ? ", " : "");
+	fprintf(f, "%s%*s", width < column ? "" : "\n", width < column ? column - width : column, "");
 	for (const char *c = last->help; *c; c++)
-		printf("%c%*s", *c, *c == '\n' ? column : 0, "");
-	putchar('\n');
+		fprintf(f, "%c%*s", *c, *c == '\n' ? column : 0, "");
+	fputc('\n', f);
+}
+
+void clu_usage_write(FILE *f, const struct clu_usage *u)
+{
+	fputs(u->head, f);
+	for (unsigned i = 0, first = 0; i < CLU_USAGE_MAX; i++) {
+		const struct clu_usage_option *o = &u->options[i];
+
+		if (!o->help)
+			continue;
+		if (clu_usage_is_text(o))
+			fputs(o->help, f);
+		else if (*o->help)
+			write_synonyms(f, &u->options[first], o, u->column);
+		first = i + 1;
+	}
+	fputs(u->tail, f);
 }
 
 void clu_usage_print(const struct clu_usage *u)
 {
-	fputs(u->head, stdout);
-	for (unsigned i = 0, first = 0; i < CLU_USAGE_MAX; i++) {
-		if (!u->options[i].help)
-			continue;
-		if (*u->options[i].help)
-			print_synonyms(&u->options[first], &u->options[i], u->column);
-		first = i + 1;
-	}
-	fputs(u->tail, stdout);
+	clu_usage_write(stdout, u);
 }

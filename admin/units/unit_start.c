@@ -15,6 +15,45 @@
 #define GROUPS_S 30
 #define PEER_POLL_MS 300
 
+/*
+ * The package corosync starts one of its own, which knows no other node. Where Pacemaker uses it, a person has to decide.
+ * The stop of an inactive corosync.service would cancel the start of every unit that requires it.
+ */
+bool unit_stop_idle_corosync(void)
+{
+	return !unit_is_active("corosync.service") || unit_is_active("pacemaker.service") ||
+	       SYSTEMCTL("-q", "stop", "corosync.service");
+}
+
+/* systemd finds the main process of cman.service by this file. */
+bool unit_restore_pid_file(void)
+{
+	static const char path[] = "/run/corosync.pid";
+	char line[32] = "", cgroups[48];
+
+	EACH_WORD(pid, unit_output(UNIT_ASK_S, WORDS("pidof", "corosync"), NULL), " ") {
+		snprintf(cgroups, sizeof(cgroups), "/proc/%.20s/cgroup", pid);
+		if (!strstr(unit_read(cgroups), "/cman.service\n"))
+			continue;
+		if (atol(unit_read(path)) == atol(pid))
+			return true;
+		snprintf(line, sizeof(line), "%.20s\n", pid);
+	}
+	return !*line || unit_write(path, line);
+}
+
+bool unit_have_all_started(void)
+{
+	for (const char *const *unit = WORDS("ccsd.service", "cman.service", "qdiskd.service", "fenced.service", "dlmd.service",
+		     "rgmanager.service");
+		*unit; unit++)
+		if (unit_state_is(*unit, "failed")) {
+			printf("%s did not start: see systemctl status %s\n", *unit, *unit);
+			return false;
+		}
+	return true;
+}
+
 static bool is_alone_in_pair(void)
 {
 	json_t *status = json_loads(unit_output(UNIT_ASK_S, WORDS("cman_tool", "status", "--json"), NULL), 0, NULL);

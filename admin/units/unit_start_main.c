@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* hawser-unit-start peer SECONDS | clients UNIT... | dlm | lvmlockd | lock_spaces */
+/* hawser-unit-start idle_corosync | pid_file | result | peer SECONDS | clients UNIT... | dlm | lvmlockd | lock_spaces */
 #include "config.h"
 
 #include "unit_steps.h"
@@ -9,6 +9,12 @@ int main(int argc, char **argv)
 	unsigned seconds;
 
 	unit_host_init();
+	if (argc == 2 && !strcmp(argv[1], "idle_corosync"))
+		return !unit_stop_idle_corosync();
+	if (argc == 2 && !strcmp(argv[1], "pid_file"))
+		return !unit_restore_pid_file();
+	if (argc == 2 && !strcmp(argv[1], "result"))
+		return !unit_have_all_started();
 	if (argc == 3 && !strcmp(argv[1], "peer"))
 		return unit_seconds(argv[2], &seconds) ? !unit_await_peer(seconds) : 2;
 	if (argc >= 3 && !strcmp(argv[1], "clients"))

@@ -6,6 +6,9 @@
 #include "unit_systemd.h"
 
 /* unit_start.c */
+bool unit_stop_idle_corosync(void); /* ExecStartPre of cman.service */
+bool unit_restore_pid_file(void); /* ExecStartPre and ExecStartPost of cman.service */
+bool unit_have_all_started(void); /* hawser-start.service */
 bool unit_await_peer(unsigned seconds); /* ExecStartPost of fenced.service */
 bool unit_start_clients(const char *const *units); /* ExecStartPost of our unit that they need */
 bool unit_admit_dlm(void); /* ExecStartPre of dlm.service */

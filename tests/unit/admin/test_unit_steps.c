@@ -194,6 +194,26 @@ static void lvmlockd_takes_the_lock_manager_that_is_in_use(void **state)
 	}
 }
 
+static void the_corosync_of_the_package_is_stopped_only_if_it_runs_without_pacemaker(void **state)
+{
+	begin(WORDS(STATE("corosync", "inactive")));
+	assert_true(unit_stop_idle_corosync());
+	m.answers = WORDS(STATE("corosync", "active"), STATE("pacemaker", "active"));
+	assert_true(unit_stop_idle_corosync());
+	assert_int_equal(m.done.len, 0);
+	m.answers = WORDS(STATE("corosync", "active"));
+	assert_true(unit_stop_idle_corosync());
+	assert_string_equal(m.done.data, "systemctl -q stop corosync.service;");
+}
+
+static void a_failed_daemon_fails_the_start(void **state)
+{
+	begin(WORDS(STATE("qdiskd", "inactive"), STATE("cmannotifyd", "failed")));
+	assert_true(unit_have_all_started());
+	m.answers = WORDS(STATE("rgmanager", "failed"));
+	assert_false(unit_have_all_started());
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +224,8 @@ int main(void)
 		cmocka_unit_test_teardown(a_guard_that_stops_alone_ends_nothing, end),
 		cmocka_unit_test_teardown(the_environment_file_wins_over_the_unit, end),
 		cmocka_unit_test_teardown(lvmlockd_takes_the_lock_manager_that_is_in_use, end),
+		cmocka_unit_test_teardown(the_corosync_of_the_package_is_stopped_only_if_it_runs_without_pacemaker, end),
+		cmocka_unit_test_teardown(a_failed_daemon_fails_the_start, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,6 +5,7 @@
 #define MAX_CHAIN 16 /* bounds the way to a first cause; the services of a damaged state may wait for each other */
 
 #define NODE_IS_ABSENT ABOUT("node-unfenced", "node-fenced", "node-offline")
+#define NODE_RUNS_NOTHING ABOUT("node-unfenced", "node-fenced", "node-offline", "node-not-ready")
 #define SERVICE_IS_DOWN ABOUT("service-failed", "service-down")
 
 struct search {
@@ -44,7 +45,7 @@ static const json_t *either(const json_t *first, const json_t *second)
 static const json_t *of_service(const struct search *q)
 {
 	const json_t *s = problems_find(q->p->services, "name", about(q->f, "service"));
-	const json_t *host = GET(s, "instance") ? find(q, NODE_IS_ABSENT, "node", text_of(GET(s, "instance"), "node")) : NULL;
+	const json_t *host = GET(s, "instance") ? find(q, NODE_RUNS_NOTHING, "node", text_of(GET(s, "instance"), "node")) : NULL;
 	const char *object = clu_finding_argument(s);
 	enum clu_verb verb = clu_finding_verb(s);
 

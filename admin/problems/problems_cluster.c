@@ -216,6 +216,15 @@ void problems_of_cluster(struct problems *p)
 	const char *error = text_of(GET(p->state, "errors"), "quorum");
 	json_t *f;
 
+	if (!json_is_object(quorum) && text_is(GET(p->state, "daemons"), "ccsd", "down")) {
+		f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", p->node, "daemon", "corosync"),
+			"The cluster does not run on %s", p->node);
+		problem_cause(f, "it was stopped, or its start has failed");
+		problem_remedy(f, "systemctl start hawser.target; if that fails, cman_tool check finds why");
+		clu_finding_action(f, CLU_DO_JOIN, p->node);
+		clu_finding_action(f, CLU_DO_CHECK_NODE, p->node);
+		return;
+	}
 	if (!json_is_object(quorum)) {
 		f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", p->node, "daemon", "corosync"),
 			"The quorum is not known on %s", p->node);

@@ -85,9 +85,11 @@ static void stopped(struct problems *p, const json_t *s, bool maintenance)
 
 static bool is_copy_on_absent_node(const struct problems *p, const json_t *s)
 {
-	const json_t *member = problems_find(GET(p->state, "members"), "name", text_of(GET(s, "instance"), "node"));
+	const char *name = text_of(GET(s, "instance"), "node");
+	const json_t *member = problems_find(GET(p->state, "members"), "name", name);
+	const json_t *node = problems_find(GET(GET(p->state, "cluster"), "nodes"), "name", name);
 
-	return GET(s, "replica") && member && !is_set(member, "member");
+	return GET(s, "replica") && ((member && !is_set(member, "member")) || (node && !is_set(node, "rgmanager")));
 }
 
 /* Clients lose nothing by it. If they do, the replicated service has a fault of its own. */
@@ -98,7 +100,7 @@ static void copy_is_absent(struct problems *p, const json_t *s)
 	json_t *f = problem_add(p, severity, "service-down", ABOUT("service", text_of(s, "name")),
 		"The copy of %s on %s is offline", text_of(GET(s, "replica"), "of"), node);
 
-	problem_cause(f, "%s is not a cluster member", node);
+	problem_cause(f, "%s is not a cluster member, or its rgmanager does not run", node);
 	problem_remedy(f, "bring %s back", node);
 	clu_finding_action(f, CLU_DO_JOIN, node);
 	problem_since(f, number_of(s, "last_transition"));

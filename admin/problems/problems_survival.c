@@ -192,6 +192,9 @@ static void count_fates(struct problems *p, const char *name, const json_t *fate
 			++*moves;
 			continue;
 		}
+		/* A copy or an instance ends with its node, and its service goes on. */
+		if (is_set(fate, "expected") && GET(problems_find(p->services, "name", text_of(fate, "service")), "instance"))
+			continue;
 		++*down;
 		if (!is_set(fate, "expected") && ++*lost <= MOST_NAMES)
 			clu_buf_printf(&names, "%s%s", *lost > 1 ? ", " : "", text_of(fate, "service"));

@@ -221,6 +221,8 @@ static void the_loss_of_n1_is_judged_by_all_three_questions(void **state)
 	static const char *const rows[][3] = {
 		{ "{}", "yes", "quorum holds; it can be fenced; 1 service moves" },
 		{ "{" FATE("'to':null") "}", "no", "quorum holds; it can be fenced; no service moves; 1 stays down" },
+		{ "{" FATE("'to':null,'expected':true") "," SERVICE("'state_name':'started','instance':{'node':'n1'}") "}", "yes",
+			"quorum holds; it can be fenced; no service moves" },
 		{ "{" N3_AWAY "}", "no", "the others lose quorum, and every service stops" },
 		{ "{'cluster':{'fence_check':null}}", "unknown",
 			"quorum holds; its fence methods have not passed a fence_check yet; 1 service moves" },
@@ -262,6 +264,10 @@ static void one_cause_is_one_problem(void **state)
 			"fault[service-failed service-down]" },
 		{ "{}", "{" SERVICE(WAITS("enable", "db") "},{'name':'db'," WAITS("enable", "service:web")) "}",
 			"fault[service-down]fault[service-down]" },
+		{ "{'cluster':{'nodes':[" NODE(1, true) "," NODE(2, true) ",{'name':'n3','online':true}]}}",
+			"{" SERVICE("'state_name':'started'},{'name':'replica:web@3','state_name':'stopped','waits_for':'x',"
+				    "'instance':{'node':'n3'},'replica':{'of':'service:web'}") "}",
+			"warning[node-not-ready service-down replica-out-of-sync]" },
 		{ "{}", "{" METHODS("'failed'") "}", "warning[fence-method cannot-fence]" },
 		{ "{}", "{'quorum':null,'daemons':{'fenced':'down'}}", "fault[daemon-down daemon-down]" },
 	};
@@ -284,6 +290,15 @@ static void one_cause_is_one_problem(void **state)
 	}
 }
 
+static void a_stopped_node_is_told_to_start(void **state)
+{
+	json_t *result = judge("{'quorum':null,'daemons':{'ccsd':'down'}}");
+
+	assert_int_equal(clu_finding_verb(problems_find(GET(result, "problems"), "title", "The cluster does not run on n1")),
+		CLU_DO_JOIN);
+	json_decref(result);
+}
+
 static void only_a_silent_victim_may_be_confirmed_off(void **state)
 {
 	for (int runs = 0; runs < 2; runs++) {
@@ -301,6 +316,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_state_has_its_problems),
 		cmocka_unit_test(one_cause_is_one_problem),
+		cmocka_unit_test(a_stopped_node_is_told_to_start),
 		cmocka_unit_test(only_a_silent_victim_may_be_confirmed_off),
 		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
 		cmocka_unit_test(a_freeze_is_not_dated_by_the_start),

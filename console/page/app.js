@@ -58,10 +58,11 @@ function moduleOf(screen) {
 function topBar(session) {
   const quorum = store.state?.quorum;
   const votes = quorum && `${quorum.total_votes} of ${count(quorum.expected_votes, "vote")}`;
+  const tone = quorum && quorum.total_votes < quorum.expected_votes ? "warn" : "ok";
   return h("header.top", null,
     h("img", { src: "icon.svg", alt: "Hawser", width: 24, height: 24 }),
     h("b.name", null, quorum?.cluster_name || "Hawser"),
-    quorum && !store.stale && badge(quorum.quorate ? { tone: "ok", word: `${votes}` } : { tone: "bad", word: `no quorum: ${votes}` }),
+    quorum && !store.stale && badge(quorum.quorate ? { tone, word: `${votes}` } : { tone: "bad", word: `no quorum: ${votes}` }),
     store.state?.cluster?.maintenance && h("a", { href: "#/services" }, badge({ tone: "warn", word: "maintenance" })),
     h("span.grow"),
     store.state && search(store.state),

@@ -122,7 +122,7 @@ export function view(state) {
         state.quorum && `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} online`,
         state.quorum && `configuration version ${state.quorum.config_version}`].filter(Boolean).join(" · ")))),
     state.cluster?.services?.length === 0 && h("div.buttons", null, formButton("New service", "#/new", "primary")),
-    problems.length > 0 && section("Problems", problemList(state, cards.slice(0, MOST_PROBLEMS)),
+    problems.length > 0 && section(open ? "Problems" : "Notices", problemList(state, cards.slice(0, MOST_PROBLEMS)),
       more > 0 && h("details", null, h("summary", null, count(more, "more problem")),
         problemList(state, cards.slice(MOST_PROBLEMS)))),
     isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),

@@ -25,10 +25,12 @@ export function askAll(state, route, parameters, stamp) {
     const { data, error } = absent ? { data: undefined, error: absent } : query(`${route}?${words.join("&")}`, stamp);
     return { node, data, error };
   });
+  const reasons = all.map(({ data, error }) => peerError(error || data?.warning || ""));
+  const nodesWith = (/** @type {string} */ reason) => all.filter((_, i) => reasons[i] === reason).map(({ node }) => node).join(", ");
   return {
     answers: all.filter(({ data }) => data),
     waiting: all.some(({ data, error }) => !data && !error),
-    gaps: all.filter(({ data, error }) => error || data?.warning).map(({ node, data, error }) => `${node}: ${peerError(error || data.warning)}`),
+    gaps: [...new Set(reasons)].filter(Boolean).map((reason) => `${nodesWith(reason)}: ${reason}`),
   };
 }
 

@@ -80,8 +80,15 @@ void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf 
 
 /* ccs_tool_stale.c. Prints the updates that `new` undoes as a stale copy. 0, or a negative errno: it is refused. */
 int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force);
-/* Whether `new` is such a copy, and one of those updates has another note than this one. Then it prints them. */
-bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, const char *note);
+
+struct ccs_tool_source {
+	const char *file;
+	const char *note; /* which its own updates have in the history; NULL: it has none */
+	uint64_t version; /* as the file states it, or 0 */
+};
+
+/* Whether `new` is such a copy, edited or not, and one of those updates has another source. Then it prints them. */
+bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const struct ccs_tool_source *source);
 
 /* ccs_tool_change.c. */
 struct ccs_tool_change {

@@ -95,9 +95,8 @@ static void print_undone(const struct ccs_diff *update, const struct base *b, co
 {
 	unsigned n = 0;
 
-	(void)ccs_fail("warning: %s looks like an edited copy of version %" PRIu64 ", and undoes later updates "
-		       "(see \"ccs_tool history\"):",
-		file, b->doc->version);
+	(void)ccs_fail("warning: %s %s copy of version %" PRIu64 ", and undoes later updates (see \"ccs_tool history\"):",
+		file, count_changes(&b->edit) ? "looks like an edited" : "is a", b->doc->version);
 	for (const struct ccs_change *c = update->list; c < update->list + update->n; c++) {
 		const char *verb = c->kind == '-' ? "removes" : "restores";
 
@@ -155,18 +154,16 @@ struct comparison {
 	struct base base;
 };
 
-/* Whether the file is an edited copy of an earlier version. One without an edit is a rollback. */
-static bool compare(const struct clu_conf *in_force, const struct clu_conf *new, struct comparison *ret)
+/* Only root can read the history. */
+static void compare(const struct clu_conf *in_force, const struct clu_conf *new, struct comparison *ret)
 {
 	char folder[PATH_MAX];
 
 	*ret = (struct comparison){ .base.doc = NULL };
 	snprintf(folder, sizeof(folder), "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
 	ccs_diff_make(in_force, new, &ret->update);
-	/* It takes two changes: one is the edit, and one is undone. Only root can read the history. */
-	if (count_changes(&ret->update) > 1 && ccsd_history_load(folder, &ret->history) >= 0)
+	if (ccsd_history_load(folder, &ret->history) >= 0)
 		find_base(&ret->history, new, &ret->update, &ret->base);
-	return count_changes(&ret->base.edit);
 }
 
 static void comparison_free(struct comparison *c)
@@ -181,7 +178,9 @@ int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf 
 	struct comparison c;
 	int r = 0;
 
-	if (compare(in_force, new, &c)) {
+	compare(in_force, new, &c);
+	/* For "ccs_tool update", a copy without an edit is a rollback: its author has raised the number. */
+	if (count_changes(&c.base.edit)) {
 		print_undone(&c.update, &c.base, file);
 		if (!force)
 			r = check_conflict(&c.base, file, clu_conf_version(new) <= clu_conf_version(in_force));
@@ -190,16 +189,31 @@ int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf 
 	return r;
 }
 
-bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, const char *note)
+static bool others_came_after(const struct ccsd_history_list *history, uint64_t version, const char *note)
 {
-	struct comparison c;
-	bool stale = compare(in_force, new, &c), undoes = false;
+	for (unsigned i = 0; i < history->n; i++)
+		if (history->list[i].doc->version > version && !(note && strstr(history->list[i].doc->origin.who, note)))
+			return true;
+	return false;
+}
 
-	for (unsigned i = 0; stale && i < c.history.n; i++)
-		undoes |= c.history.list[i].doc->version > c.base.doc->version &&
-			  !strstr(c.history.list[i].doc->origin.who, note);
-	if (undoes)
-		print_undone(&c.update, &c.base, file);
+bool ccs_tool_undoes_others(const struct clu_conf *in_force, const struct clu_conf *new, const struct ccs_tool_source *source)
+{
+	const uint64_t now = clu_conf_version(in_force);
+	struct comparison c;
+	bool undoes = false;
+
+	compare(in_force, new, &c);
+	if (c.base.doc && others_came_after(&c.history, c.base.doc->version, source->note)) {
+		print_undone(&c.update, &c.base, source->file);
+		undoes = true;
+	} else if (source->version && source->version < now && !ccsd_history_find(&c.history, source->version) &&
+		   others_came_after(&c.history, now - 1, source->note)) {
+		/* A node that was away, or was added later, cannot recognise the copy. */
+		(void)ccs_fail("warning: %s has version %" PRIu64 ", which this node has not kept; it may undo the updates since",
+			source->file, source->version);
+		undoes = true;
+	}
 	comparison_free(&c);
 	return undoes;
 }

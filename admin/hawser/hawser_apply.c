@@ -87,38 +87,43 @@ static bool probe(const struct hawser_cluster *c, const xmlNode *wanted)
 	return good;
 }
 
-/* The history's note identifies the file by its machine and path, since many files have one name. */
-static const char *history_note(const char *file)
+/* The history's note identifies the file by its machine and path, since many files have one name. NULL: nothing identifies it. */
+static const char *history_note(const char *file, const char *source)
 {
 	char path[PATH_MAX], digest[TASK_SECRET_SIZE];
-	const char *place;
+	const char *place = source;
 
-	if (!strcmp(file, "-"))
-		return "hawser apply -";
-	place = task_format("%s:%s", task_hostname(), realpath(file, path) ? path : file);
-	return task_format("hawser apply %.21s %.8s", basename(file), task_digest(place, strlen(place), digest) ? digest : place);
+	if (!*source && (!strcmp(file, "-") || task_begins(file, "/dev/") || !realpath(file, path)))
+		return NULL;
+	if (!*source)
+		place = task_format("%s:%s", task_hostname(), path);
+	return task_format("hawser apply %.21s %.8s", basename(*source ? source : file),
+		task_digest(place, strlen(place), digest) ? digest : place);
 }
 
-static enum hawser_exit change(const struct hawser_args *a, const struct hawser_cluster *c, const xmlNode *wanted)
+static enum hawser_exit change(const struct hawser_args *a, const struct hawser_cluster *c, const xmlNode *wanted,
+	uint64_t stated)
 {
 	const char *file = a->operands[0], *base = task_string(a->options, "base");
-	const char *note = history_note(file);
+	const struct ccs_tool_source source = { file, history_note(file, task_string(a->options, "source")), stated };
 	const struct clu_conf *next = hawser_next_version(c, task_document(wanted));
 	const bool forced = task_flag(a->options, "force");
 
 	if (!next || ccs_tool_check_base(clu_conf_version(c->conf), strtoull(base, NULL, 10)) < 0 ||
 		ccs_tool_rehearse(c->conf, next, file, forced) < 0)
 		return HAWSER_FAILED;
-	if (!*base && !forced && geteuid())
+	if (!*base && geteuid())
 		return hawser_fail("nothing was changed: only root can tell whether the file undoes other updates; use sudo, or --base");
-	if (!*base && !forced && ccs_tool_undoes_others(c->conf, next, file, note))
+	if (!*base && ccs_tool_undoes_others(c->conf, next, &source))
 		return hawser_fail("nothing was changed; take those updates into the file, or undo them with --base %s",
 			task_attr(c->root, "config_version"));
 	if (!task_flag(a->options, "no-probe") && !probe(c, wanted))
 		return hawser_fail("nothing was changed; remove the cause, or add --no-probe");
 	if (task_flag(a->options, "check"))
 		return HAWSER_ATTENTION;
-	return hawser_confirm(a, "Apply?") ? hawser_save(c, next, note, CCS_WAIT | (forced ? CCS_FORCE : 0)) : HAWSER_FAILED;
+	if (!hawser_confirm(a, "Apply?"))
+		return HAWSER_FAILED;
+	return hawser_save(c, next, source.note ?: "hawser apply -", CCS_WAIT | (forced ? CCS_FORCE : 0));
 }
 
 static enum hawser_exit apply(const struct hawser_args *a)
@@ -126,15 +131,19 @@ static enum hawser_exit apply(const struct hawser_args *a)
 	struct clu_buf text = CLU_BUF_INIT;
 	struct hawser_cluster c;
 	xmlNode *wanted;
+	uint64_t stated;
 
 	if (!task_matches(task_string(a->options, "base"), "^([1-9][0-9]{0,9})?$"))
 		return hawser_fail("--base takes the number of a version; \"ccs_tool history\" lists them");
+	if (!task_matches(task_string(a->options, "source"), "^[A-Za-z0-9_.-]*$"))
+		return hawser_fail("--source takes a name of letters, digits, \".\", \"_\" and \"-\"");
 	if (!(wanted = read_file(a->operands[0], &text)) || !hawser_cluster_open(&c) ||
 		ccs_tool_check(text.data, text.len, a->operands[0], c.conf, false) < 0)
 		return HAWSER_FAILED;
+	stated = strtoull(task_attr(wanted, "config_version"), NULL, 10);
 	keep_state(c.root, wanted);
 	if (!task_same(c.root, wanted))
-		return change(a, &c, wanted);
+		return change(a, &c, wanted, stated);
 	puts("Unchanged.");
 	return hawser_confirm_in_force();
 }
@@ -149,10 +158,11 @@ const struct hawser_verb hawser_apply = {
 		HAWSER_CHECK,
 		HAWSER_YES,
 		{ "base", "VERSION", .help = "replace just this version, whoever has made it" },
+		{ "source", "NAME", .help = "identifies the file in place of its node and path; it may undo its own updates" },
 		{ "no-probe", .help = "do not probe new and changed services on the nodes" },
 		{ "force", .help = "even if the members lose quorum, or one lacks the key" },
 	},
-	.details = "It prints the differences and their effect. config_version in FILE does not count.\n"
+	.details = "It prints the differences and their effect. It refuses a file that undoes the updates of others.\n"
 		   "\"ccs_config_dump\" prints a file to begin with.\n",
 	.run = apply,
 };

@@ -60,4 +60,9 @@ def test_the_role_makes_and_grows_a_cluster_and_its_second_run_changes_nothing(t
         by_file = {"hawser_services": [], "hawser_config": "cluster.conf", "policy": "restart"}
         assert [play(tmp_path, [n1], **by_file) for _ in range(2)] == [1, 0]
         assert 'recovery="restart"' in n3.read(CLUSTER_CONF)
+        n2.run("ccs_tool", "set", "fence_daemon", "post_join_delay=61", timeout=60, check=True)
+        with pytest.raises(AssertionError, match="undoes later updates"):
+            play(tmp_path, [n2], **by_file)
+        version = re.search(r'config_version="(\d+)', n2.read(CLUSTER_CONF))[1]
+        assert play(tmp_path, [n2], hawser_base=version, **by_file) == 1
         assert not any(node.bmc.offs() for node in lab.nodes)

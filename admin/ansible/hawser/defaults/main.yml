@@ -8,3 +8,4 @@ hawser_arbiter: ""
 hawser_no_fencing: false
 hawser_services: []
 hawser_config: ""
+hawser_base: 0

@@ -2,7 +2,7 @@
 - name: Apply the file
   ansible.builtin.include_tasks: converge.yml
   vars:
-    hawser_command: hawser apply -
+    hawser_command: hawser apply - --source ansible {{ '--base=' ~ hawser_base | int if hawser_base else '' }}
     hawser_input: "{{ lookup('ansible.builtin.template', hawser_config) }}"
   when: hawser_config | length > 0
 

@@ -120,31 +120,54 @@ static void find_own(const xmlNode *root, const char *name, xmlNode *ret[OWN_ELE
 	ret[2] = task_named(root, "rm/*[@standby_of]", task_format("%s-read", name));
 }
 
-/* It builds the service anew in a copy that lacks it. Faults do not count: the service itself holds its address and its disk. */
-const char *assist_done_already(const json_t *request)
+/* The same answers give a domain more members once the cluster has grown. */
+static void drop_later_nodes(const xmlNode *was, xmlNode *is)
 {
-	xmlNode *was[OWN_ELEMENTS], *is[OWN_ELEMENTS], *without;
-	const char *name;
-	struct assist c;
+	for (xmlNode **node = task_all(is, "failoverdomainnode"); *node; node++)
+		if (!task_named(was, "failoverdomainnode", task_attr(*node, "name")))
+			xmlUnlinkNode(*node);
+}
 
-	if (begin(request, &c))
-		return NULL;
-	without = task_copy(c.root);
-	xmlUnlinkNode(task_first(c.root, "rm"));
-	ask_all(&c);
-	name = assist_value(&c, "name");
-	find_own(without, name, was);
-	if (!*name || !was[0])
-		return NULL;
+/* It builds the service anew in a copy that lacks it. Faults do not count: the service itself holds its address and its disk. */
+static const char *matches_service(struct assist *c, const xmlNode *root, const char *name)
+{
+	xmlNode *was[OWN_ELEMENTS], *is[OWN_ELEMENTS];
+
+	c->root = task_copy(root);
+	find_own(c->root, name, was);
 	for (unsigned i = 0; i < OWN_ELEMENTS; i++)
 		xmlUnlinkNode(was[i]);
-	c.root = without;
-	ask_all(&c);
-	if (build(&c))
+	task_set(json_object_get(c->request, "answers"), "name", name);
+	ask_all(c);
+	if (build(c))
 		return NULL;
-	find_own(c.draft, name, is);
+	find_own(c->draft, name, is);
+	if (was[1] && is[1])
+		drop_later_nodes(was[1], is[1]);
 	for (unsigned i = 0; i < OWN_ELEMENTS; i++)
 		if (!task_same(was[i], is[i]))
 			return NULL;
-	return task_string(c.plan, "subject");
+	return task_string(c->plan, "subject");
+}
+
+/* Without a name among the answers, the first run has proposed a free one, such as web-2. */
+const char *assist_done_already(const json_t *request)
+{
+	const char *given = task_string(json_object_get(request, "answers"), "name"), *stem, *subject = NULL;
+	const xmlNode *root;
+	struct assist c;
+
+	if (begin(json_deep_copy(request), &c))
+		return NULL;
+	root = task_copy(c.root);
+	xmlUnlinkNode(task_first(c.root, "rm"));
+	ask_all(&c);
+	stem = assist_value(&c, "name");
+	FOR_EACH(item, *stem ? task_values(root, "rm/service/@name | rm/vm/@name") : NULL) {
+		const char *name = json_string_value(item);
+
+		if (!subject && task_begins(name, stem) && task_matches(name + strlen(stem), *given ? "^$" : "^(-[0-9]+)?$"))
+			subject = matches_service(&c, root, name);
+	}
+	return subject;
 }

@@ -201,6 +201,15 @@ static json_t *prepare_node(struct assist *c, const char *node, const char *pass
 	return assist_step(c, task_format("On %s, %s", node, text), node, "postgres", real);
 }
 
+static void prepare_standbys(struct assist *c, const char *password, bool with_data)
+{
+	FOR_EACH(copy, assist_copies(database(c)))
+		if (is_standby(c, copy) && task_has(standbys_with_data(c), task_string(copy, "node")) == with_data)
+			prepare_node(c, task_string(copy, "node"), password,
+				task_format("stop PostgreSQL, and rename its data folder to %s.kept-TIME. Nothing is deleted.",
+					task_string(copy, "data")));
+}
+
 static void tell_next(struct assist *c, const char *folder)
 {
 	const char *address = task_before(assist_value(c, "address"), "/");
@@ -225,17 +234,15 @@ static const char *build(struct assist *c)
 	if (task_random(password) < 0)
 		return "The kernel gives no random numbers.";
 	add_elements(c);
+	/* A failure on an empty standby then leaves the database running, and one on the primary leaves all data in place. */
+	prepare_standbys(c, password, false);
 	step = prepare_node(c, primary, password,
 		"add an account for replication, and stop PostgreSQL. Its clients are cut off until the last step.");
 	task_set(step, "undo",
 		task_format("The database is down now. To give up instead, run on %s: %s. It starts at boot again once %s.",
 			primary,
 			control_command(c, "start"), at_boot));
-	FOR_EACH(copy, assist_copies(database(c)))
-		if (is_standby(c, copy))
-			prepare_node(c, task_string(copy, "node"), password,
-				task_format("stop PostgreSQL, and rename its data folder to %s.kept-TIME. Nothing is deleted.",
-					task_string(copy, "data")));
+	prepare_standbys(c, password, true);
 	assist_save(c);
 	assist_step(c, task_format("Make %s the primary. Each standby then copies its data.", primary), primary, "first-primary",
 		json_pack("{s:s}", "service", assist_value(c, "name")));

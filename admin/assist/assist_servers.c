@@ -53,6 +53,8 @@ static const char *config_advice(const struct assist *c, const char *file)
 					      "Otherwise each node serves its own files, and a failover leaves them behind.",
 					  file, c->task == &assist_web ? "the document root" : "the path of each share",
 					  assist_value(c, "mountpoint")));
+	else if (c->task == &assist_web)
+		task_push(advice, "Nothing is copied: each node serves its own sites and files. Make them the same on all nodes.");
 	if (assist_uses(c, "rm//@config_file", file))
 		task_push(advice, task_format("Another service uses %s. Give this one its own file, "
 					      "with its own address and pid file, or the two cannot share a node.",
@@ -151,6 +153,19 @@ static void list_databases(const struct assist *c, struct assist_row *row)
 			assist_offer_choice(row, offer, task_string(offer, "id"));
 }
 
+/* Nothing can look into the storage before its first mount. An empty one would replace a database that is in use. */
+static void name_hidden_data(const struct assist *c, struct assist_row *row)
+{
+	const json_t *database = assist_offer(c, "databases", assist_value(c, "config"));
+	const char *nodes = assist_nodes_with(database, "has_tables");
+
+	row->optional = row->rare = !*nodes;
+	if (*nodes)
+		row->help = task_format("The storage will hide the tables in %s on %s, and nothing is copied. First stop the "
+					"server there, mount the storage on /mnt, run \"cp -a %s/. /mnt\", and unmount it.",
+			task_string(database, "data"), nodes, task_string(database, "data"));
+}
+
 const struct assist_task assist_database = {
 	"database", "Database", "PostgreSQL or MariaDB, with its data on shared storage.", "db",
 	"servers networks storage databases",
@@ -159,7 +174,10 @@ const struct assist_task assist_database = {
 			"Its configuration file. The data must be on the shared storage already: nothing is copied.",
 			.is_list = true, .other = "Another configuration file", .prepare = list_databases,
 			.fault = assist_path_fault),
-		&assist_storage, &assist_mountpoint, &takeover, &assist_preferred },
+		&assist_storage, &assist_mountpoint,
+		QUESTION("copied", "WORD", "Existing data", "Needed if a node has tables in its own data folder.", .when = "storage",
+			.choices = CHOICES("yes", "The storage has the data that clients shall get"), .prepare = name_hidden_data),
+		&takeover, &assist_preferred },
 	build
 };
 

@@ -23,6 +23,7 @@ struct addition {
 	json_t *request, *plan;
 	struct clu_conf *next;
 	bool forced;
+	json_t *undo; /* the way back from each step that is done */
 };
 
 static const char *option_of(const struct assist_question *q)
@@ -152,7 +153,6 @@ static enum hawser_exit run_steps(struct addition *x)
 {
 	const json_t *steps = json_object_get(x->plan, "steps");
 	enum hawser_exit code = HAWSER_DONE, on_failure = HAWSER_FAILED;
-	json_t *undo = json_array();
 
 	FOR_EACH(step, steps) {
 		printf("[%zu/%zu] %s\n", step_i + 1, json_array_size(steps), task_string(step, "text"));
@@ -164,10 +164,10 @@ static enum hawser_exit run_steps(struct addition *x)
 		}
 		if (code)
 			break;
-		json_array_append(undo, json_object_get(step, "undo"));
+		json_array_append(x->undo, json_object_get(step, "undo"));
 	}
-	if (code == HAWSER_FAILED && json_array_size(undo))
-		hawser_fail("the earlier steps stay done; remove the cause, and repeat the command\n%s", task_join(undo, "\n"));
+	if (code == HAWSER_FAILED && json_array_size(x->undo))
+		hawser_fail("the earlier steps stay done; remove the cause, and repeat the command\n%s", task_join(x->undo, "\n"));
 	return code;
 }
 
@@ -191,8 +191,11 @@ static enum hawser_exit carry_out(struct addition *x)
 {
 	enum hawser_exit code = run_steps(x);
 
-	if (code != HAWSER_FAILED && report(task_string(x->plan, "subject")))
+	if (code != HAWSER_FAILED && report(task_string(x->plan, "subject"))) {
 		code = HAWSER_NOT_IN_FORCE;
+		if (json_array_size(x->undo))
+			fprintf(stderr, "Only after that removal:\n%s\n", task_join(x->undo, "\n"));
+	}
 	FOR_EACH(next, code ? NULL : json_object_get(x->plan, "next"))
 		printf("%s%s%s\n", task_string(next, "text"), *task_string(next, "line") ? "\n  " : "",
 			task_string(next, "line"));
@@ -221,7 +224,8 @@ static enum hawser_exit add_new(struct addition *x)
 
 static enum hawser_exit add(const struct hawser_args *a)
 {
-	struct addition x = { a, assist_find(a->verb->name), .forced = task_flag(a->options, "force") };
+	struct addition x = { a, assist_find(a->verb->name), .forced = task_flag(a->options, "force"),
+		.undo = json_array() };
 	json_t *answers = given_answers(&x), *inventory = json_object();
 	const char *subject;
 

@@ -14,6 +14,7 @@
 #include "clu_clock.h"
 #include "clu_path.h"
 #include "query.h"
+#include "setup.h"
 
 #define JOIN_MS 180000
 #define LOOK_MS 500
@@ -27,6 +28,8 @@ const char *hawser_why_no_cluster(void)
 {
 	if (access(clu_path(CLU_PATH_CONF), F_OK) && errno == ENOENT)
 		return "this machine is in no cluster; \"hawser init\" makes one, and \"hawser join\" joins one";
+	if (setup_may_replace(clu_path(CLU_PATH_CONF)))
+		return "the set-up of this machine has not ended; repeat \"hawser init\" or \"hawser add node\"";
 	return "the cluster does not answer on this node; use another node, or run: systemctl start hawser.target";
 }
 

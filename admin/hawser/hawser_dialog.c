@@ -143,9 +143,12 @@ static void print_fault(const json_t *row)
 		return;
 	}
 	hawser_fail("%s: %s %s", option, task_string(row, "fault"), task_string(row, "help"));
-	FOR_EACH(choice, json_object_get(row, "choices"))
-		fprintf(stderr, "  %-20s %s\n", json_string_value(json_array_get(choice, 0)),
-			json_string_value(json_array_get(choice, 1)));
+	FOR_EACH(choice, json_object_get(row, "choices")) {
+		const char *value = json_string_value(json_array_get(choice, 0));
+		const char *text = json_string_value(json_array_get(choice, 1));
+
+		fprintf(stderr, "  %s %-20s %s\n", option, value, strcmp(value, text) ? text : "");
+	}
 }
 
 static bool are_usable(const json_t *rows, json_t *answers)

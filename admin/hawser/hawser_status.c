@@ -2,10 +2,8 @@
 /* hawser status: the console's overview on one screen. It judges nothing itself (problems.h). */
 #include "config.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_running.h"
@@ -13,6 +11,7 @@
 #include "collect.h"
 #include "hawser_cluster.h"
 #include "problems.h"
+#include "setup.h"
 
 #define MOST_QUIET 12 /* rows of services that run; more are only counted */
 
@@ -132,7 +131,7 @@ static enum hawser_exit status(const struct hawser_args *a)
 {
 	const json_t *state;
 
-	if (access(clu_path(CLU_PATH_CONF), F_OK) && errno == ENOENT && !clu_running("ccsd") && !clu_running("pulse"))
+	if (setup_may_replace(clu_path(CLU_PATH_CONF)) && !clu_running("ccsd") && !clu_running("pulse"))
 		return hawser_fail("%s", hawser_why_no_cluster());
 	if (!(state = collect_state(COLLECT_WHOLE)))
 		return HAWSER_FAILED;

@@ -273,9 +273,21 @@ static void add_postgres(json_t *items, const char *file)
 		return;
 	item = add_database(items, "postgresql", file, data);
 	task_set(item, "content", postgres_content(data));
+	json_object_set_new(item, "has_tables", json_boolean(!strcmp(task_string(item, "content"), "data")));
 	json_object_set_new(item, "port", json_integer(port));
 	json_object_set_new(item, "is_mountpoint",
 		json_boolean(!statx(AT_FDCWD, data, 0, 0, &st) && st.stx_attributes & STATX_ATTR_MOUNT_ROOT));
+}
+
+/* Each database is a folder. */
+static bool mysql_has_tables(const char *data)
+{
+	glob_t found = matches(task_format("%s/*/*.{frm,ibd}", data));
+
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		if (!task_matches(found.gl_pathv[i], "/(mysql|performance_schema|sys)/[^/]*$"))
+			return true;
+	return false;
 }
 
 static bool list_databases(json_t *items, struct clu_buf *why)
@@ -291,7 +303,8 @@ static bool list_databases(json_t *items, struct clu_buf *why)
 
 		for (const char *line; (line = strsep(&out.data, "\n"));)
 			(void)sscanf(line, "--datadir=%1023[^\n]", data);
-		add_database(items, "mysql", mysql, data);
+		json_object_set_new(add_database(items, "mysql", mysql, data), "has_tables",
+			json_boolean(mysql_has_tables(data)));
 	}
 	return true;
 }

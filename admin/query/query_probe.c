@@ -148,6 +148,8 @@ json_t *query_probe(const json_t *arguments)
 
 	if (why)
 		return task_error(400, "%s", why);
+	/* As under rgmanager, whoever has asked. */
+	setenv("PATH", HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 1);
 	agents = rg_agents_registry(installed);
 	if (task_flag(arguments, "locate"))
 		return locate(&p, &agents);

@@ -17,6 +17,19 @@ static bool is_resource(const xmlNode *root, const char *unit)
 	return false;
 }
 
+/* systemctl waits only for the units that it is given. Debian's postgresql.service has ended long before its parts. */
+static struct task_output stop_and_disable(const char *unit)
+{
+	const json_t *parts = task_split(TASK_RUN(TASK_SYSTEMCTL, "show", "-P", "ConsistsOf", unit).out, " \n");
+	const unsigned limit_s = query_deadline_s("release");
+	struct task_output said = task_run(limit_s, NULL, TASK_ARGV(TASK_SYSTEMCTL, "disable", "--now", unit));
+
+	FOR_EACH(part, parts)
+		if (!said.code)
+			said = task_run(limit_s, NULL, TASK_ARGV(TASK_SYSTEMCTL, "stop", json_string_value(part)));
+	return said;
+}
+
 json_t *query_release(const json_t *arguments)
 {
 	const json_t *servers = json_object_get(query_inventory(json_pack("{s:s}", "kind", "servers")), "items");
@@ -32,7 +45,7 @@ json_t *query_release(const json_t *arguments)
 			"A service of the cluster runs the unit %s. Remove that service, or leave the unit alone.", unit);
 	if (task_flag(arguments, "dry_run"))
 		return json_object();
-	said = task_run(query_deadline_s("release"), NULL, TASK_ARGV(TASK_SYSTEMCTL, "disable", "--now", unit));
+	said = stop_and_disable(unit);
 	task_audit("release", task_format("systemctl disable --now %s", unit), said.code ? "failed" : "ok");
 	return said.code ? task_error(502, "%s is not stopped and disabled: %s", unit, said.err) : json_object();
 }

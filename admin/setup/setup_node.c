@@ -40,7 +40,10 @@ const char *setup_obstacle(void)
 	if (clu_running("ccsd") || clu_running("cmand"))
 		return "This node is in a cluster.";
 	if (has_state("ccsd.record") || has_state("history"))
-		return "This node has been in a cluster. To use it anew, remove the files that ccsd(8) lists.";
+		return task_format("This node has been in a cluster. To return there, run: systemctl start hawser.target\n"
+				   "To use it anew, set its former configuration, keys and state aside:\n"
+				   "  d=$(mktemp -d %s.former-XXXX) && mv %s %s %s/* $d",
+			clu_path(CLU_PATH_STATE), clu_path(CLU_PATH_CONF), clu_path(CLU_PATH_KEYS), clu_path(CLU_PATH_STATE));
 	if (!setup_may_replace(clu_path(CLU_PATH_CONF)))
 		return task_format("This node has a cluster.conf that was written or edited by hand, or before a reboot. "
 				   "Start hawser.target, or remove %s.",

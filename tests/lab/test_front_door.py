@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from hawserlab import lab_door, lab_postgres, lab_schema, wait_for
+from hawserlab import lab_disk, lab_door, lab_postgres, lab_schema, lab_systemd, wait_for
 from hawserlab.lab_bmc import PASSWORD, USER
 from hawserlab.lab_conf import CLUSTER_CONF, URL, VIP
 from hawserlab.lab_door import BMC, BMC_OPTIONS, on_terminal
@@ -69,6 +69,7 @@ def test_no_node_starts_with_a_fence_device_that_fails(lab):
     n1, n2 = lab.nodes[:2]
     assert "n2 could not be fenced" in hawser(n1, INIT + " --fence 'n2: login=nobody'", 1, code_of(n2))
     assert not n1.pids_of("ccsd") and not n2.pids_of("ccsd")
+    assert "set-up of this machine has not ended" in hawser(n1, "status", 1)
 
 
 def test_two_commands_make_a_fenced_pair(lab):
@@ -137,6 +138,22 @@ def test_apply_tells_two_files_of_one_name_apart(lab):
     assert 'post_join_delay="62"' in n1.read(CLUSTER_CONF)
 
 
+def test_an_unedited_old_file_undoes_only_its_own_updates(lab):
+    n1, n2 = lab.nodes[:2]
+    old = n1.read(CLUSTER_CONF)
+    hawser(n1, "apply - --source git", 0, old.replace('max_restarts="2"', 'max_restarts="4"'))
+    assert "is a copy of version" in hawser(n1, "apply -", 1, old)
+    hawser(n2, "apply - --source git", 0, old)
+    n2.run("ccs_tool", "set", "fence_daemon", "post_join_delay=63", timeout=60, check=True)
+    assert "--base" in hawser(n1, "apply - --source git --force", 1, old)
+    assert 'post_join_delay="63"' in n1.read(CLUSTER_CONF)
+
+
+def test_a_balancer_passes_the_probe_of_another_node(lab):
+    assert "Probed on n1, n2" in hawser(
+        lab.nodes[0], "add balancer --address 10.77.0.202 --servers 10.77.3.11 --gateway 10.77.3.254 --check", 3)
+
+
 @RELEASE
 def test_apply_of_a_service_that_does_not_start_fails_on_each_try(lab):
     n1, before = lab.nodes[0], lab.nodes[0].read(CLUSTER_CONF)
@@ -144,8 +161,8 @@ def test_apply_of_a_service_that_does_not_start_fails_on_each_try(lab):
         node.write("/etc/broken", '#!/bin/sh\n[ "$1" = stop ]\n', 0o755)
     broken = before.replace("</rm>", '<service name="broken"><script name="broken" file="/etc/broken"/></service></rm>')
     for _ in range(2):
-        hawser(n1, "apply -", 4, broken)
-    hawser(n1, "apply -", 0, before)
+        hawser(n1, "apply - --source git", 4, broken)
+    hawser(n1, "apply - --source git", 0, before)
 
 
 @RELEASE
@@ -168,6 +185,7 @@ def test_one_command_on_each_side_adds_a_third_node(lab):
     assert n3.read(CLUSTER_CONF) == n1.read(CLUSTER_CONF) and "two_node=" not in n3.read(CLUSTER_CONF)
     assert hawser(n3, "drill web --yes").count("outage") == 4
     assert not n3.bmc.offs()
+    assert "has not kept" in hawser(n3, "apply - --check", 1, before)
 
 
 @RELEASE
@@ -180,6 +198,28 @@ def test_an_interrupted_drill_takes_the_service_back(lab):
             lab.nodes[0].kill(program, signal.SIGINT)
         assert drill.stdout.read().count("outage") == 2
     assert drill.returncode == 1 and server(lab) == home
+
+
+@RELEASE
+def test_a_database_on_an_empty_disk_needs_consent_and_names_the_way_back(lab, tmp_path):
+    n1 = lab.nodes[0]
+    lab_postgres.create(n1)
+    unit = "postgresql@" + lab_postgres.CLUSTER.replace("/", "-")
+    lab_systemd.drop_in(n1, unit + ".service", "slow", "[Service]\nExecStop=\nExecStop=/bin/sleep 3\n"
+                        "ExecStop=-/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast %i stop\n")
+    n1.run("sh", "-ec", "systemctl daemon-reload; systemctl start postgresql " + unit, timeout=120, check=True)
+    lab_postgres.query(n1, lab_postgres.SCHEMA)
+    for node in lab.nodes[1:]:
+        lab_postgres.create(node)
+    (tmp_path / "empty").mkdir()
+    with lab_disk.disk(str(tmp_path / "empty")) as device:
+        add = f"add database --address 10.77.0.201 --config {lab_postgres.CONFIG} --storage {device} --own-unit stop"
+        assert "will hide the tables" in hawser(n1, add, 1)
+        said = hawser(n1, add + " --copied yes", 4)
+        assert "systemctl enable --now postgresql" in said.split("after that removal")[1]
+        n1.run("ccs_tool", "remove", "--wait", "service:db", timeout=120, check=True)
+    for node in lab.nodes:
+        node.run("pg_dropcluster", *lab_postgres.CLUSTER.split("/"), timeout=60, check=True)
 
 
 @RELEASE
@@ -198,3 +238,13 @@ def test_a_replicated_database_is_added_and_drilled(lab):
     assert n3.run("psql", "-XAt", "-h", "10.77.0.201", "-U", "app", "postgres", "-c",
                   "SELECT id FROM written").out == "7\n"
     assert re.search(r"standby +n1", n3.run("hawser", "status", timeout=60).out)
+
+
+@RELEASE
+def test_a_removed_node_joins_anew_by_the_advice(lab):
+    n1, _, n3 = lab.nodes
+    n3.run("systemctl", "disable", "--now", "hawser.target", timeout=180, check=True)
+    assert "remedy: systemctl start hawser.target" in hawser(n3, "status", 1)
+    n1.run("sh", "-ec", "ccs_tool delnode n3; ccs_tool delfence power-n3", timeout=120, check=True)
+    n3.run("sh", "-ec", re.search(r"d=.*", hawser(n3, "join", 1))[0], check=True)
+    hawser(n1, ADD_NODE, 0, code_of(n3))

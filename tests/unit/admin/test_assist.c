@@ -23,7 +23,8 @@ static const char *const inventories[] = {
 	BOTH("networks", "{'id': '10.0.0.0/23', 'device': 'eth0', 'address': '10.0.0.1'}, {'id': 'fd00::/64', 'device': 'eth1'}"),
 	BOTH("servers", "{'id': 'apache', 'unit': 'httpd', 'config': '/etc/httpd/conf/httpd.conf', 'running': true}"),
 	BOTH("storage", "{'id': 'x', 'group': 'vg', 'volume': 'lv'}, {'id': 'UUID=1', 'device': '/dev/sdb', 'busy': true}"),
-	BOTH("databases", "{'id': '/var/lib/pgsql/data/postgresql.conf', 'data': '/var/lib/pgsql/data', 'content': 'data'}"),
+	BOTH("databases", "{'id': '/var/lib/pgsql/data/postgresql.conf', 'data': '/var/lib/pgsql/data', 'content': 'data',"
+			  "'has_tables': true}"),
 	BOTH("units", "{'id': 'shop.service', 'running': true}"),
 };
 
@@ -74,6 +75,8 @@ static void a_faulty_answer_gives_no_plan(void **state)
 		{ "web", VIP ", 'preferred': 'n3'", "one of: n1, n2" },
 		{ "web", VIP ", 'config': '/a\\nb'", "one line" },
 		{ "web", VIP ", 'storage': '/dev/sdb'", "in use on n1, n2" },
+		{ "database", VIP ", 'type': 'postgresql', 'config': '/var/lib/pgsql/data/postgresql.conf', 'storage': 'LABEL=db'",
+			"will hide the tables in /var/lib/pgsql/data on n1, n2" },
 		{ "unit", "'unit': 'shop'", "It runs on n1, n2" },
 		{ "unit", "'unit': 'fenced'", "The cluster itself" },
 		{ "replicated", VIP ", 'primary': 'n1'", "Type n2 to confirm" },
@@ -112,6 +115,38 @@ static void each_service_is_built_and_then_recognised(void **state)
 		assert_non_null(assist_done_already(again));
 		json_object_update(json_object_get(again, "answers"), object("'preferred': 'n1', 'mode': 'async'"));
 		assert_null(assist_done_already(again));
+	}
+}
+
+static void a_second_service_is_recognised_without_its_name(void **state)
+{
+	const char *first = draft_of(request("container", PAIR, "'image': 'a'"));
+	const char *both = draft_of(request("container", first, "'image': 'b'"));
+
+	assert_null(assist_done_already(request("container", first, "'image': 'b'")));
+	assert_string_equal(assist_done_already(request("container", both, "'image': 'b'")) ?: "", "service:app-2");
+}
+
+static void a_service_is_recognised_after_the_cluster_has_grown(void **state)
+{
+	const char *xml = draft_of(request("web", PAIR, VIP ", 'preferred': 'n1'"));
+
+	xml = task_format("%.*s<clusternode name='n3' nodeid='3'/>%s", (int)(strstr(xml, "</clusternodes>") - xml), xml,
+		strstr(xml, "</clusternodes>"));
+	assert_non_null(assist_done_already(request("web", xml, VIP ", 'preferred': 'n1'")));
+	assert_null(assist_done_already(request("web", xml, VIP ", 'preferred': 'n3'")));
+}
+
+static void the_primary_stops_after_an_empty_standby_and_before_one_with_data(void **state)
+{
+	json_t *r = request("replicated", PAIR, VIP ", 'primary': 'n1', 'replaced': 'n2'");
+	const json_t *of_n2 = json_object_get(json_object_get(json_object_get(r, "inventory"), "databases"), "n2");
+
+	for (const char *const *first = (const char *const[]){ "n1", "n2", NULL }; *first; first++) {
+		const json_t *steps = json_object_get(json_object_get(assist_evaluate(r), "plan"), "steps");
+
+		assert_string_equal(task_string(json_array_get(steps, 0), "on"), *first);
+		task_set(json_array_get(json_object_get(of_n2, "items"), 0), "content", "new");
 	}
 }
 
@@ -156,6 +191,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_faulty_answer_gives_no_plan),
 		cmocka_unit_test(each_service_is_built_and_then_recognised),
+		cmocka_unit_test(a_second_service_is_recognised_without_its_name),
+		cmocka_unit_test(a_service_is_recognised_after_the_cluster_has_grown),
+		cmocka_unit_test(the_primary_stops_after_an_empty_standby_and_before_one_with_data),
 		cmocka_unit_test(a_mixed_cluster_gets_no_instance_name),
 		cmocka_unit_test(only_the_server_of_the_packaged_file_is_stopped),
 		cmocka_unit_test(a_pair_gets_two_node_unless_it_has_an_arbiter),

@@ -185,7 +185,8 @@ def test_one_command_on_each_side_adds_a_third_node(lab):
     assert n3.read(CLUSTER_CONF) == n1.read(CLUSTER_CONF) and "two_node=" not in n3.read(CLUSTER_CONF)
     assert hawser(n3, "drill web --yes").count("outage") == 4
     assert not n3.bmc.offs()
-    assert "has not kept" in hawser(n3, "apply - --check", 1, before)
+    older = re.sub(r'config_version="\d+"', 'config_version="2"', n3.read(CLUSTER_CONF))
+    assert "has not kept" in hawser(n3, "apply - --check", 1, older.replace('"restart"', '"relocate"'))
 
 
 @RELEASE

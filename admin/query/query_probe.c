@@ -125,7 +125,7 @@ static json_t *locate(struct probe *p, const struct rg_registry *agents)
 		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 			if (i->n_checks && i->meta->path && !i->role && !task_has(keys, i->key)) {
 				task_push(keys, i->key);
-				rg_require_probe(&p->needs, s, i);
+				rg_require_probe(&p->needs, p->rm->conf, s, i);
 			}
 	}
 	if ((why = ask(&p->needs)))

@@ -169,7 +169,7 @@ static int set_option(struct cman_args *a, int letter, const char *arg)
 		return add_name(a, arg);
 	case 'c':
 		if (strlen(arg) > CMAN_CLUSTER_NAME_MAX)
-			return fail("cluster name \"%s\" is longer than 15 characters: shorten it", arg);
+			return fail("cluster name \"%s\" is longer than %d bytes: shorten it", arg, CMAN_CLUSTER_NAME_MAX);
 		a->join.over.cluster_name = arg;
 		return 0;
 	case 'N':

@@ -60,8 +60,9 @@ cman_apply_LDADD = libcmantake.la libcmand.la
 
 # Preloaded into the distribution's corosync, which has no runtime for our sanitizers: hence flags of its own.
 pkglib_LTLIBRARIES = cman_keyslots.la
-cman_keyslots_la_SOURCES = cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots_preload.c
-cman_keyslots_la_CFLAGS = -std=gnu11 -Wall -Wextra -Wno-unused-parameter -fstack-protector-strong
+cman_keyslots_la_SOURCES = cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots_preload.c \
+	cman/corosync/cman_gather_preload.h cman/corosync/cman_gather_preload.c
+cman_keyslots_la_CFLAGS = -std=gnu11 -Wall -Wextra -Wno-unused-parameter -fstack-protector-strong $(QB_CFLAGS)
 cman_keyslots_la_LDFLAGS = -module -avoid-version -Wl,-z,relro -Wl,-z,now -Wl,--as-needed
 cman_keyslots_la_LIBADD = -ldl -lpthread
 

@@ -7,10 +7,11 @@
 #include <string.h>
 
 #include "clu_clock.h"
+#include "cman_gather_preload.h"
 
-#define FORCE_KEY "runtime.force_gather"
 #define CONSENSUS_KEY "totem.consensus"
 #define JOINS_KEY "stats.srp.memb_join_tx"
+#define TRIES 20 /* corosync refuses an order if it has armed any timer meanwhile */
 
 static bool set_number(const struct cman_knet *k, const char *key, uint32_t value)
 {
@@ -20,6 +21,11 @@ static bool set_number(const struct cman_knet *k, const char *key, uint32_t valu
 static bool unset(const struct cman_knet *k, const char *key)
 {
 	return cmap_delete(cman_knet_map(k, key), key) == CS_OK;
+}
+
+static bool mark(const struct cman_knet *k)
+{
+	return cmap_get(cman_knet_map(k, CMAN_GATHER_MARK_KEY), CMAN_GATHER_MARK_KEY, NULL, NULL, NULL) == CS_OK;
 }
 
 /* A reload removes the saved value, and sets the time anew. After a failure the next tick tries again. */
@@ -75,7 +81,7 @@ bool fenced_gather_configure(struct fenced_gather *g)
 	g->times.consensus_ms = (uint32_t)cman_knet_number(k, "runtime.config.totem.consensus");
 	g->times.hold_ms = (uint32_t)cman_knet_number(k, "runtime.config.totem.hold");
 	g->times.join_ms = (uint32_t)cman_knet_number(k, "runtime.config.totem.join");
-	g->can_force = cmap_get(cman_knet_map(k, FORCE_KEY), FORCE_KEY, NULL, NULL, NULL) == CS_OK;
+	g->can_force = mark(k);
 	return g->times.token_ms != 0;
 }
 
@@ -111,12 +117,29 @@ static bool read_peers(const struct cman_knet *k, struct fdom_totem *ret)
 	return true;
 }
 
-static bool force(const struct cman_knet *k, const struct fdom_totem_order *order, const struct fdom_totem *now)
+static void read_state(const struct cman_knet *k, struct fdom_totem *ret)
 {
-	const cmap_handle_t map = cman_knet_map(k, FORCE_KEY);
+	ret->tokens = cman_knet_number(k, FENCED_TOKENS_KEY);
+	ret->joins = cman_knet_number(k, JOINS_KEY);
+	ret->at_ms = clu_clock_ms(CLOCK_MONOTONIC);
+	ret->epoch = cman_knet_number(k, "stats.srp.commit_entered");
+	ret->epoch += cman_knet_number(k, "stats.srp.gather_entered");
+}
 
-	return now->epoch == order->epoch && (order->verb == FDOM_TOTEM_EXCLUDE || now->joins == order->joins) &&
-	       clu_clock_ms(CLOCK_MONOTONIC) < order->until_ms && cmap_set_string(map, FORCE_KEY, "yes") == CS_OK;
+static bool force(const struct cman_knet *k, const struct fdom_totem_order *order, struct fdom_totem *now)
+{
+	const char *key = CMAN_GATHER_GUARDED_KEY;
+
+	for (unsigned i = 0; i < TRIES && mark(k); i++) {
+		read_state(k, now);
+		if (now->at_ms >= order->until_ms || now->epoch != order->epoch ||
+			(order->verb == FDOM_TOTEM_GATHER && now->joins != order->joins) ||
+			cmap_set_string(cman_knet_map(k, key), key, "yes") != CS_OK)
+			return false;
+		if (cmap_delete(cman_knet_map(k, key), key) == CS_ERR_NOT_EXIST)
+			return true;
+	}
+	return false;
 }
 
 void fenced_gather_obey(struct fenced_gather *g, const struct fdom_totem_order *order, struct fdom_totem *ret)
@@ -126,13 +149,10 @@ void fenced_gather_obey(struct fenced_gather *g, const struct fdom_totem_order *
 	*ret = (struct fdom_totem){ .id = order->id };
 	if (!g->can_force || clu_clock_ms(CLOCK_MONOTONIC) >= order->until_ms || (order->verb == FDOM_TOTEM_EXTEND && !extend(g)))
 		return;
-	ret->tokens = cman_knet_number(k, FENCED_TOKENS_KEY);
-	ret->joins = cman_knet_number(k, JOINS_KEY);
-	ret->at_ms = clu_clock_ms(CLOCK_MONOTONIC);
-	ret->epoch = cman_knet_number(k, "stats.srp.commit_entered");
-	ret->epoch += cman_knet_number(k, "stats.srp.gather_entered");
-	if (order->verb >= FDOM_TOTEM_GATHER)
+	if (order->verb >= FDOM_TOTEM_GATHER) {
 		ret->done = force(k, order, ret);
-	else
-		ret->done = ret->epoch && (!order->wants_peers || read_peers(k, ret));
+		return;
+	}
+	read_state(k, ret);
+	ret->done = ret->epoch && (!order->wants_peers || read_peers(k, ret));
 }

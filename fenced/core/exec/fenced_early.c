@@ -9,6 +9,7 @@
  * 3. The first step is taken only while corosync does not gather, and well before it would: there it would act as the second.
  * 4. The second step is taken when each survivor gathers, and a message of it has arrived since. That is a join message.
  * 5. Any packet from the corosync of a dead node, any token, and any new beginning of the gathering ends the attempt.
+ * 6. corosync refuses either step if its state has changed since it was read (cman_gather_preload.h).
  */
 #include <sys/param.h>
 
@@ -200,7 +201,7 @@ static bool is_refuted(const struct fdom *d)
 {
 	const struct fdom_early *e = &d->exec->early;
 
-	if (e->newest.tokens != e->first.tokens || e->newest.n_peers != e->first.n_peers ||
+	if (e->newest.tokens != e->first.tokens || e->newest.n_peers != e->first.n_peers || e->newest.epoch > e->first.epoch + 1 ||
 		(e->base.done && e->newest.epoch != e->base.epoch))
 		return true;
 	for (unsigned i = 0; i < e->first.n_peers; i++)
@@ -229,11 +230,23 @@ static void begin_to_gather(struct fdom *d)
 	e->phase = FDOM_EARLY_GATHER;
 }
 
+/* A corosync that has stalled for 0.3 of the token's time discards the join messages that knet has counted. */
+static uint64_t listen_until_ms(const struct fdom *d)
+{
+	return d->exec->early.base.at_ms + d->local.channel.overdue.times.token_ms / 4;
+}
+
+static void listen_anew(struct fdom_early *e)
+{
+	e->base = e->newest;
+	e->phase = FDOM_EARLY_LISTEN;
+}
+
 static void exclude(struct fdom *d)
 {
 	struct fdom_early *e = &d->exec->early;
 
-	order(d, FDOM_TOTEM_EXCLUDE, MIN(end_ms(d), e->round_ms + ROUND_MS));
+	order(d, FDOM_TOTEM_EXCLUDE, MIN(MIN(end_ms(d), listen_until_ms(d)), e->round_ms + ROUND_MS));
 	e->phase = FDOM_EARLY_FORCED;
 	for (unsigned i = 0; i < e->first.n_peers; i++)
 		if (e->peers[i].cause)
@@ -251,8 +264,8 @@ static void round_end(struct fdom *d)
 		begin_to_gather(d);
 	else if (e->phase == FDOM_EARLY_GATHER && e->newest.joins != e->first.joins && all_survivors(d, gathers))
 		e->phase = FDOM_EARLY_LISTEN;
-	else if (e->phase == FDOM_EARLY_LISTEN && !e->base.done)
-		e->base = e->newest;
+	else if (e->phase >= FDOM_EARLY_LISTEN && (!e->base.done || d->now_ms + PAUSE_MS >= listen_until_ms(d)))
+		listen_anew(e);
 	else if (e->phase == FDOM_EARLY_LISTEN && e->newest.joins != e->base.joins && all_survivors(d, has_joined))
 		e->phase = FDOM_EARLY_HEARD;
 	else if (e->phase == FDOM_EARLY_HEARD)
@@ -272,6 +285,7 @@ void fdom_on_overdue(struct fdom *d, const struct clu_device *said)
 	if (!said->len)
 		return;
 	d->local.channel.overdue = *(const struct fdom_overdue *)said->data;
+	d->local.pair.paths.sent_ms = 0;
 	if (!d->settings.early_ring || !d->local.admitted)
 		return;
 	*e = (struct fdom_early){ .phase = FDOM_EARLY_SEARCH, .ring_seq = d->local.ring.quorum.seq, .begun_ms = d->now_ms };

@@ -117,10 +117,13 @@ void fdom_channel_progress(struct fdom *d)
 	if (d->now_ms < c->greet_ms)
 		return;
 	c->greet_ms = 0;
-	if (!c->open || !d->settings.early_ring || !d->local.admitted || d->domain.proto < FDOM_PROTO_REPORT)
+	/* In an outage the silence has another cause than a closed port. */
+	if (!c->open || c->is_overdue || !d->settings.early_ring || !d->local.admitted ||
+		d->domain.proto < FDOM_PROTO_REPORT)
 		return;
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
-		if (!n->present || n->nodeid == d->self || fdom_contact(n)->pong || fdom_contact(n)->greetings > GREETINGS)
+		if (!n->present || n->nodeid == d->self || n->v.state != FDOM_V_NONE || fdom_contact(n)->pong ||
+			fdom_contact(n)->greetings > GREETINGS)
 			continue;
 		greet(d, n);
 		c->greet_ms = d->now_ms + GREETING_MS;

@@ -243,6 +243,23 @@ static void test_the_previous_release_knows_only_restarts(void **state)
 	fw_done(&w);
 }
 
+static void test_an_outage_is_not_taken_for_a_closed_port(void **state)
+{
+	const struct fdom_overdue overdue = { .token_at_ms = 1 };
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { FDOM_DEVICE_OVERDUE, 1, 0, &overdue, sizeof(overdue) } };
+
+	begin(3, 0);
+	fw_event(&w, 1, &ev);
+	fw_event(&w, 1, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = FDOM_DEVICE_CHANNEL, .id = 1 } });
+	fw_advance(&w, 60000);
+	assert_false(fw_noted(&w, 1, "fdom.channel"));
+	ev.u.device.len = 0;
+	fw_event(&w, 1, &ev);
+	fw_advance(&w, 60000);
+	assert_true(fw_noted(&w, 1, "fdom.channel"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -259,6 +276,7 @@ int main(void)
 		cmocka_unit_test(test_numbers_grow_for_the_side_that_loses),
 		cmocka_unit_test(test_an_old_list_of_nodes_releases_nobody),
 		cmocka_unit_test(test_the_previous_release_knows_only_restarts),
+		cmocka_unit_test(test_an_outage_is_not_taken_for_a_closed_port),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "ccsd_core_priv.h"
+#include "fenced_lease.h"
+#include "fenced_loan.h"
 #include "fenced_status.h"
 #include "rg_core.h"
 #include "rg_request.h"
@@ -73,7 +75,9 @@ static void s7_victims_say_why(struct sim_world *w, unsigned node, struct fdom *
 		if (since(w, &r->victim_waits[node][victim], (uint64_t)fdom_gate(d) << 63 | (phase_of(v) + counts_of_ring(w, node)),
 				&w->node[node].d[SIM_FENCED]) < LONG_US || v->state == FDOM_V_NONE)
 			continue;
-		if (v->state == FDOM_V_FENCING)
+		/* A victim that holds this node's vote may serve on. No agent runs for its watchdog, and the wait is explained. */
+		if (v->state == FDOM_V_FENCING &&
+			!(fdom_loan_is_held_by(d, d->domain.nodes[i].nodeid) && fdom_lease_wait(d, &d->domain.nodes[i])))
 			sim_fail(w, "S7: node %u is being fenced for ever, says node %u", victim, node);
 		out = d->out = clu_out_new();
 		fdom_news_reply(d, 1, 0, NULL);

@@ -83,19 +83,27 @@ static void nudge_rdisc(void)
 		closedir(d);
 }
 
-/* In a process of its own, so that the start need not wait: says it again while the address is here. */
-static void announce_again(const struct hwip_addr *a, int ifindex)
+/* true: this is a new process, for which the caller of the agent does not wait. */
+static bool detach(void)
 {
 	int null = -1;
 
 	if (fork() != 0)
-		return;
+		return false;
 	setsid();
 	null = open("/dev/null", O_RDWR);
 	for (int fd = 0; fd < 3 && null >= 0; fd++)
 		dup2(null, fd);
 	if (null > 2)
 		close(null);
+	return true;
+}
+
+/* Says it again while the address is here. */
+static void announce_again(const struct hwip_addr *a, int ifindex)
+{
+	if (!detach())
+		return;
 	for (int i = 0; i < REPEATS; i++) {
 		struct hwip_link link;
 		struct hwip *h;
@@ -202,8 +210,11 @@ static int do_stop(struct hwip *h, const struct ip_params *p)
 			"find that in the network configuration and remove it there");
 		return complain(OCF_ERR_GENERIC);
 	}
-	if (!p->disable_rdisc)
+	/* The clients of a move need not wait for a walk through all processes. */
+	if (!p->disable_rdisc && detach()) {
 		nudge_rdisc();
+		_exit(0);
+	}
 	wait_ms(p->sleep_s * 1000);
 	return forget(p);
 }

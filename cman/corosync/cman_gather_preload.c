@@ -26,8 +26,8 @@ static uint64_t now_ms(void)
 	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
 }
 
-int32_t qb_loop_timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t ns, void *data, qb_loop_timer_dispatch_fn fire,
-	qb_loop_timer_handle *ret)
+int32_t qb_loop_timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t ns, void *data,
+	qb_loop_timer_dispatch_fn fire, qb_loop_timer_handle *ret)
 {
 	static _Thread_local __typeof__(qb_loop_timer_add) *add;
 

@@ -19,6 +19,16 @@ RECORD = "/var/lib/hawser/fenced.announce"
 ANNOUNCE = lab_cluster.STAGE + "/libexec/hawser/fenced_announce"
 PATIENCE_S = 6  # token and consensus, less the time for which an idle ring holds the token
 FOR_EVER = 600000  # as the consensus time: only an early ring ends the wait within a test
+# A gathering begins between the mark and the order. corosync must refuse the order: it would exclude a member.
+LATE_ORDER = """
+from ctypes import CDLL, byref, c_uint64
+cmap, handle, OK = CDLL("libcmap.so.4"), c_uint64(), 1
+assert cmap.cmap_initialize(byref(handle)) == OK
+assert cmap.cmap_get(handle, b"hawser.gather_mark", None, None, None) == OK
+assert cmap.cmap_set_string(handle, b"runtime.force_gather", b"yes") == OK
+assert cmap.cmap_set_string(handle, b"hawser.force_gather", b"yes") == OK
+assert cmap.cmap_delete(handle, b"hawser.force_gather") == OK, "the order was carried out"
+"""
 
 
 @contextlib.contextmanager
@@ -41,6 +51,11 @@ def consensus_of(node):
     return int(node.run("corosync-cmapctl", "-g", "runtime.config.totem.consensus", check=True).out.split()[-1])
 
 
+def gatherings(node):
+    said = node.run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.gather_entered", check=True)
+    return int(said.out.split()[-1])
+
+
 def wait_fenced(survivor, victim, since):
     return wait_for(lambda: first(notes_of([survivor], "fenced"), since, ev="fdom.fenced", obj=victim.name),
                     lambda: "the fencing of %s:\n%s" % (victim.name, survivor.log("fenced.log")[-3000:]), timeout=60)
@@ -61,6 +76,7 @@ def test_a_power_off_ends_the_wait():
         n2.power_off()
         assert_early(cluster, n2, since, "its fence device reports it as off, so n3 has ended")
         wait_for(lambda: consensus_of(n1) == consensus_of(n3) == FOR_EVER, "the configured consensus time")
+        n1.run("/usr/bin/python3", "-c", LATE_ORDER, timeout=60, check=True)
 
 
 @pytest.mark.parametrize("cman", [PAIR, pytest.param(lab_qnetd.QDEVICE, marks=LONG)], ids=["pair", "qnetd"])
@@ -82,16 +98,38 @@ def test_an_announcement_needs_the_key_and_the_boot():
         record = n1.read(RECORD)
         incarnation, _, key = record.split()[4:7]
         n3.write("/run/other.key", 256 * "x")
-        since = n1.crash()
+        before, since = gatherings(n3), n1.crash()
         for wrong in (record.replace(key, "/run/other.key"), record.replace(incarnation, "1")):
             n3.write(RECORD, wrong)
             n3.run(ANNOUNCE, check=True)
-        wait_for(lambda: first(notes_of(cluster.lab.nodes, "fenced"), since, ev="fdom.prepare"), "the silence")
-        time.sleep(3)
+        wait_for(lambda: gatherings(n3) > before, "the end of the wait for the token")
+        assert consensus_of(n3) == FOR_EVER
         assert not first(notes_of([n3], "fenced"), since, ev="fdom.victim")
         n3.write(RECORD, record)
         n3.run(ANNOUNCE, check=True)
         assert_early(cluster, n1, since, "a new boot")
+
+
+@LONG
+def test_a_standby_that_was_cut_off_does_not_switch_its_fencer_off():
+    """The standby is first. It gets the network of the BMCs back while its own power is being cut."""
+    with running(2, cman=PAIR) as cluster:
+        active = cluster.owner(W)
+        standby = cluster.lab.node(3 - active.number)
+        wait_for(lambda: cluster.fence_ls(standby).get("fences first", "").startswith(str(standby.number)), "the order")
+        wait_for(lambda: all("shares_turn=1" in cluster.said(n, "fence_tool", "dump") for n in cluster.lab.nodes),
+                 "the paths")
+        standby.set_off_delay(8)
+        since = time.time()
+        standby.run("nft", "add table inet cut; add chain inet cut out { type filter hook output priority 0; };"
+                    "add chain inet cut in { type filter hook input priority 0; };"
+                    "add rule inet cut out oif != lo drop; add rule inet cut in iif != lo drop", check=True)
+        wait_for(lambda: first(notes_of([active], "fenced"), since, obj=standby.name, new="fencing"), "the fencer",
+                 timeout=60)
+        standby.run("nft", 'insert rule inet cut out oifname "eth2" accept;'
+                    'insert rule inet cut in iifname "eth2" accept', check=True)
+        wait_fenced(active, standby, since)
+        assert not active.bmc.offs(since)
 
 
 @LONG

@@ -45,6 +45,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(FENCED_EARLY_ANY_BOOT, "case", "an announcement of another boot counts"),
 	BUG(FENCED_EARLY_WITHOUT_CONSENT, "case", "a ring is forced while a survivor does not answer"),
 	BUG(FENCED_GRANT_NOT_KEPT, "case", "a node of a pair grants the first turn, and uses it too"),
+	BUG(FENCED_UNHEARD_GOES_FIRST, "case", "a node of a pair uses the first turn although its peer may take it over"),
 	BUG(FENCED_VICTIM_RENEWS, "case", "the renewals of a victim are acknowledged"),
 	BUG(FENCED_SLOW_WATCHDOG_IGNORED, "case", "a watchdog that resets after twice its time-out gets the usual wait"),
 	BUG(FENCED_LEASE_WITHOUT_TIMEOUT, "case", "a victim counts as reset when its lease ends"),

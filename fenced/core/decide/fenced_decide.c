@@ -121,11 +121,19 @@ static bool takes_first_turn(const struct fdom_facts *f, uint64_t start_ms, stru
 		return false;
 	if (r->unopposed)
 		return true;
-	if (!f->peer.deserted || !f->peer.reachable || fdom_first_turn(r, f->fitness) != 1)
+	if (!f->peer.deserted || !f->peer.reachable || r->by_file || fdom_first_turn(r, f->fitness) != 1)
 		return false;
 	v->probe_devices = f->stage == FDOM_STAGE_ATTEMPT;
 	wait_until(v, start_ms + r->lead_ms / 4, FDOM_WAIT_TURN);
 	return true;
+}
+
+/* The peer takes the first turn over from a node that it does not hear. An answer of its device shows that it hears this one. */
+static bool loses_first_turn(const struct fdom_facts *f, uint64_t start_ms)
+{
+	if (!f->peer.may_miss_us || f->attempts || f->stage != FDOM_STAGE_ATTEMPT)
+		return false;
+	return !f->peer.reachable || f->peer.answered_ms >= start_ms + f->race.lead_ms / 6;
 }
 
 static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
@@ -151,6 +159,9 @@ static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 			wait_until(v, f->peer.reachable_ms + first * turn_ms(r), FDOM_WAIT_TURN);
 		else
 			wait_until(v, f->peer.since_ms + (first + BLIND_TURNS) * turn_ms(r), FDOM_WAIT_DEVICES);
+	} else if (loses_first_turn(f, start_ms)) {
+		v->probe_devices = true;
+		wait_until(v, start_ms + 2 * turn_ms(r), f->peer.reachable ? FDOM_WAIT_TURN : FDOM_WAIT_DEVICES);
 	}
 	if (v->at_ms != CLU_NEVER)
 		wait_for_turn(r, v->at_ms - start_ms, v);

@@ -55,8 +55,10 @@ struct fdom_peer_signs {
 	uint64_t since_ms;
 	bool reachable; /* one of its fence methods answers ... */
 	uint64_t reachable_ms; /* ... and has done so in every probe since then */
+	uint64_t answered_ms; /* the end of the first of those probes */
 	bool off; /* says a method that has reported the running peer as on */
 	bool deserted; /* it is silent even in the network of the fence devices */
+	bool may_miss_us; /* it may take this node for deserted: its device has not answered while the token was away */
 	enum fdom_addresses {
 		FDOM_ADDRESSES_UNKNOWN,
 		FDOM_ADDRESSES_ANSWER,

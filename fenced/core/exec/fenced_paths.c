@@ -4,7 +4,8 @@
  *
  * - A second node that serves more than its peer, and that its clients still reach, claims the first turn. The peer yields before
  *   it answers, and for longer than the answer counts. So at most one of them is first.
- * - A peer that was heard in the network of its fence device, and is silent there too, is not fencing (fenced_verdict.c).
+ * - A first node fences only if the peer's device answers it. The peer then hears it too, if the devices lie in such a network.
+ *   So a first node that is silent there is not fencing (fenced_verdict.c).
  */
 #include <string.h>
 
@@ -31,15 +32,16 @@ static bool read_address(ProtobufCBinaryData bytes, struct fdom_network *ret)
 	return true;
 }
 
-/* The node has power devices, and all of them have an address in this network. */
+/* The node has one method that cuts it off. All its devices can be asked, and have an address in this network. */
 static bool has_devices_in(const struct fdom *d, uint32_t nodeid, const struct fdom_network *net)
 {
 	struct fence_plan *plan = NULL;
-	unsigned inside = 0, all = 0;
+	unsigned inside = 0, all = 0, methods = 0;
 
 	if (!net || fdom_plan(d, nodeid, FENCE_PLAN_FENCE, &plan) < 0)
 		return false;
 	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++) {
+		methods += (m->cuts & ~FENCE_CUTS_KDUMP) != 0;
 		for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++) {
 			struct fence_device device;
 			struct fdom_network host;
@@ -48,12 +50,13 @@ static bool has_devices_in(const struct fdom *d, uint32_t nodeid, const struct f
 				continue;
 			fence_device_read(&device, s->xml, NULL);
 			all++;
-			inside += fdom_address_read(fence_device_param(&device, "ipaddr"), &host) &&
+			inside += !(s->traits.flags & FENCE_NO_STATUS) &&
+				  fdom_address_read(fence_device_param(&device, "ipaddr"), &host) &&
 				  fdom_networks_find(&d->local.pair.networks, &host) == net;
 		}
 	}
 	fence_plan_free(plan);
-	return all && inside == all;
+	return methods == 1 && inside == all;
 }
 
 void fdom_on_paths(struct fdom *d, const struct fdom_node *from, const Hawser__FdomDatagram *m)
@@ -70,6 +73,9 @@ void fdom_on_paths(struct fdom *d, const struct fdom_node *from, const Hawser__F
 	if (read_address(m->sent_to, &a) && has_devices_in(d, from->nodeid, fdom_networks_find(&p->networks, &a)) &&
 		has_devices_in(d, d->self, fdom_networks_find(&p->networks, &a)))
 		fdom_contact(from)->beside_devices_ms = d->now_ms;
+	fdom_contact(from)->shares_turn = m->shares_turn;
+	if (m->misses_token)
+		fdom_contact(from)->alarm_ms = d->now_ms;
 	if (!from->member)
 		return;
 	fdom_contact(from)->granted_ms = m->granted_ms;
@@ -102,6 +108,8 @@ static void send_on_all_paths(struct fdom *d, const struct fdom_node *peer)
 			own[m.n_addresses++] = (ProtobufCBinaryData){ n->bytes, n->address };
 	m.claim_ms = claims(d, peer) ? d->now_ms : 0;
 	m.granted_ms = fdom_contact(peer)->claim_ms;
+	m.shares_turn = fdom_pair_shares_turn(d, peer);
+	m.misses_token = d->local.channel.is_overdue;
 	fdom_datagram_send(d, peer, NULL, &m);
 	for (struct fdom_network *to = p->paths.to; to < p->paths.to + p->paths.n; to++) {
 		m.sent_to = (ProtobufCBinaryData){ to->bytes, to->address };

@@ -23,8 +23,10 @@ static void round_end(struct fdom *d, bool reachable, bool off)
 {
 	struct fdom_probe *p = &d->exec->probe;
 
-	if (reachable && !d->local.peer.signs.reachable)
+	if (reachable && !d->local.peer.signs.reachable) {
 		d->local.peer.signs.reachable_ms = p->round_ms;
+		d->local.peer.signs.answered_ms = d->now_ms;
+	}
 	d->changed |= d->local.peer.signs.reachable != reachable || d->local.peer.signs.off != off;
 	d->local.peer.signs.reachable = reachable;
 	d->local.peer.signs.off = off;

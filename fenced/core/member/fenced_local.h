@@ -63,6 +63,8 @@ struct fdom_contact {
 	bool prepared;
 	uint64_t excluded_ms; /* we forced a ring without it */
 	uint64_t beside_devices_ms; /* it was heard in the network of the fence devices */
+	bool shares_turn; /* by its word: fdom_pair_shares_turn() */
+	uint64_t alarm_ms; /* it said that it misses the token */
 	uint64_t claim_ms, granted_ms; /* its claim that we have granted, by its clock; ours that it has granted */
 };
 

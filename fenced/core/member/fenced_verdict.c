@@ -29,6 +29,16 @@ void fdom_peer_forget(struct fdom *d, uint32_t nodeid)
 	d->local.peer = (struct fdom_peer){ .nodeid = nodeid, .signs.since_ms = d->now_ms, .forgotten = true };
 }
 
+bool fdom_pair_shares_turn(const struct fdom *d, const struct fdom_node *peer)
+{
+	return d->settings.early_ring && d->local.pair.token_ms >= FDOM_EARLY_TOKEN_MS && fdom_contact(peer)->beside_devices_ms;
+}
+
+static bool device_has_answered(const struct fdom *d, const struct fdom_node *n)
+{
+	return fdom_contact(n)->on_ms > d->local.channel.overdue.token_at_ms;
+}
+
 /*
  * The peer needs the network of the fence devices to fence this node, and sends there while it misses the token or has a victim.
  * That path was sound before the loss, and the peer's device has answered through it while the token was away.
@@ -39,7 +49,8 @@ static bool is_deserted(const struct fdom *d, const struct fdom_node *n)
 	const struct fdom_overdue *o = &d->local.channel.overdue;
 
 	return d->local.channel.open && c->beside_devices_ms && d->now_ms < c->beside_devices_ms + 2 * FDOM_PATHS_MS &&
-	       c->on_ms > o->token_at_ms && c->heard_ms < o->token_at_ms + o->times.token_ms / 2 && !n->present;
+	       c->shares_turn && device_has_answered(d, n) && c->alarm_ms < o->token_at_ms &&
+	       c->heard_ms < o->token_at_ms + o->times.token_ms / 2 && !n->present;
 }
 
 struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n, enum fdom_stage stage)
@@ -70,6 +81,7 @@ struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n
 		f.race = n->local->v.race;
 		f.peer = d->local.peer.signs;
 		f.peer.deserted = is_deserted(d, n);
+		f.peer.may_miss_us = fdom_pair_shares_turn(d, n) && !device_has_answered(d, n) && !n->present;
 	}
 	return fdom_decide(&f);
 }

@@ -34,6 +34,7 @@ static void dump_node(const struct fdom_node *n, struct clu_buf *ret)
 void fdom_dump(const void *core, struct clu_buf *ret)
 {
 	const struct fdom *d = core;
+	const struct fdom_node *peer = fdom_pair_peer(d);
 
 	clu_buf_printf(ret, "domain master=%u seq=%llu complete=%d\n", d->domain.master,
 		(unsigned long long)d->domain.seq, d->domain.complete);
@@ -52,8 +53,9 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 		clu_buf_printf(ret, "lease state=%d wanted=%d expired=%d left_ms=%lld\n", (int)d->local.lease.state, d->local.lease.wanted,
 			d->local.lease.expired, (long long)(d->local.lease.until_ms - d->now_ms));
 	if (d->local.pair.on)
-		clu_buf_printf(ret, "pair first=%u give=%d services=%u fitness=%d\n", d->domain.first, (int)d->local.pair.give,
-			d->local.services.count, (int)d->local.services.fitness);
+		clu_buf_printf(ret, "pair first=%u give=%d services=%u fitness=%d shares_turn=%d\n", d->domain.first,
+			(int)d->local.pair.give, d->local.services.count, (int)d->local.services.fitness,
+			peer && fdom_pair_shares_turn(d, peer));
 	for (unsigned i = 0; i < d->domain.n_nodes; i++)
 		if (d->domain.nodes[i].local->expel.why)
 			clu_buf_printf(ret, "expel %u why=\"%s\"\n", d->domain.nodes[i].nodeid,

@@ -229,6 +229,8 @@ json_t *collect_state_from(const struct clustat_reading *reading, enum collect_e
 	gethostname(host, sizeof(host) - 1);
 	c.state = json_pack("{s:o, s:I, s:{}}", "node", clu_json_text(own ? own->name : host), "time", (json_int_t)time(NULL),
 		"errors");
+	if (clu_running_pacemaker() && !clu_running("rgmanager"))
+		json_object_set_new(c.state, "pacemaker", json_true());
 	for (const struct part *p = parts; c.state && p < parts + N_PARTS; p++)
 		add_part(&c, p);
 	if (json_object_update_new(c.state, problems_judge(c.state)) == 0)

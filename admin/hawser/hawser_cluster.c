@@ -13,6 +13,7 @@
 #include "ccs_tool.h"
 #include "clu_clock.h"
 #include "clu_path.h"
+#include "clu_running.h"
 #include "query.h"
 #include "setup.h"
 
@@ -26,6 +27,8 @@ static json_t *look(void)
 
 const char *hawser_why_no_cluster(void)
 {
+	if (clu_running_pacemaker())
+		return "Pacemaker manages this machine; " CLU_PACEMAKER_ADVICE;
 	if (access(clu_path(CLU_PATH_CONF), F_OK) && errno == ENOENT)
 		return "this machine is in no cluster; \"hawser init\" makes one, and \"hawser join\" joins one";
 	if (setup_may_replace(clu_path(CLU_PATH_CONF)))

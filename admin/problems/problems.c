@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include <stdarg.h>
 
+#include "clu_running.h"
 #include "clu_table.h"
 #include "problems_parts.h"
 
@@ -116,7 +117,16 @@ static const json_t *trusted(const struct problems *p, const char *part, const c
 	return p->quorate && json_is_object(value) && !text_is(GET(p->state, "daemons"), daemon, "silent") ? value : NULL;
 }
 
-json_t *problems_judge(const json_t *state)
+/* The remedies of all other problems would start Hawser beside it. */
+static json_t *beside_pacemaker(const char *node)
+{
+	return json_pack("{s:[o], s:[]}", "problems",
+		clu_finding_json(&(struct clu_finding){ "pacemaker", "fault", ABOUT("node", node), "Hawser does not run here",
+			"Pacemaker manages this node", CLU_PACEMAKER_ADVICE }),
+		"survival");
+}
+
+static json_t *judge(const json_t *state)
 {
 	struct problems p = { .state = state, .node = text_of(state, "node"), .now = number_of(state, "time") };
 	json_t *all = json_array(), *survival;
@@ -153,4 +163,9 @@ json_t *problems_judge(const json_t *state)
 	problems_link_causes(&p, all);
 	json_decref(p.by_key);
 	return json_pack("{s:o, s:o}", "problems", all, "survival", survival);
+}
+
+json_t *problems_judge(const json_t *state)
+{
+	return is_set(state, "pacemaker") ? beside_pacemaker(text_of(state, "node")) : judge(state);
 }

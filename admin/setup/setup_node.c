@@ -39,6 +39,8 @@ const char *setup_obstacle(void)
 {
 	if (clu_running("ccsd") || clu_running("cmand"))
 		return "This node is in a cluster.";
+	if (task_unit_runs("pacemaker") || task_unit_is_enabled("pacemaker"))
+		return "Pacemaker manages this machine. \"hawser takeover\" moves its cluster to Hawser.";
 	if (has_state("ccsd.record") || has_state("history"))
 		return task_format("This node has been in a cluster. To return there, run: systemctl start hawser.target\n"
 				   "To use it anew, set its former configuration, keys and state aside:\n"
@@ -48,8 +50,6 @@ const char *setup_obstacle(void)
 		return task_format("This node has a cluster.conf that was written or edited by hand, or before a reboot. "
 				   "Start hawser.target, or remove %s.",
 			clu_path(CLU_PATH_CONF));
-	if (task_unit_runs("pacemaker") || task_unit_is_enabled("pacemaker"))
-		return "Pacemaker manages this machine. Take it out of that cluster first.";
 	if (has_own_corosync() && corosync_has_peers())
 		return "This machine is a node of the cluster in /etc/corosync/corosync.conf. Take it out of that one first.";
 	return NULL;

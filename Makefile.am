@@ -80,6 +80,7 @@ include agents/lvs/local.mk
 include admin/local.mk
 include admin/hawser/local.mk
 include admin/import/local.mk
+include admin/takeover/local.mk
 include conf/local.mk
 include conf/selinux/local.mk
 include rpm/local.mk

@@ -19,6 +19,7 @@ static const struct hawser_verb *verb(unsigned i)
 		&hawser_drill,
 		&hawser_apply,
 		&hawser_import,
+		&hawser_takeover,
 		&hawser_help,
 		NULL,
 	};

@@ -50,6 +50,6 @@ void hawser_complete(const struct hawser_verb *top, char **words);
 enum hawser_exit hawser_fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 extern const struct hawser_verb hawser_top, hawser_init, hawser_join, hawser_add, hawser_add_node, hawser_status, hawser_drill,
-	hawser_apply, hawser_import, hawser_help;
+	hawser_apply, hawser_import, hawser_takeover, hawser_help;
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_running.h"
 #include "clu_table.h"
 #include "fence_local.h"
 #include "query.h"
@@ -48,14 +49,16 @@ json_t *query_fence_status(const json_t *arguments)
 	const char *node = task_string(arguments, "node"), *xml = task_string(arguments, "xml");
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct fence_plan *plan;
+	struct clu_conf *draft;
 	struct fence_local l;
 	json_t *result;
 
-	if (fence_local_open(&l, "hawser") < 0)
-		return task_error(502, "This node has no usable cluster.conf. Start ccsd.");
-	/* The folders of the agents stay those of the version in force. */
-	if (clu_conf_parse(xml, strlen(xml), "cluster.conf", &l.conf, &errs) < 0)
+	if (clu_conf_parse(xml, strlen(xml), "cluster.conf", &draft, &errs) < 0)
 		return task_error(400, "%s", clu_buf_text(&errs));
+	/* In a cluster, the folders of the agents stay those of the version in force. */
+	if ((clu_running_pacemaker() ? fence_local_open_draft(&l, "hawser", draft) : fence_local_open(&l, "hawser")) < 0)
+		return task_error(502, "This node has no usable cluster.conf. Start ccsd.");
+	l.conf = draft;
 	if (!clu_conf_node_id(l.conf, node) || fence_local_plan(&l, node, FENCE_PLAN_STATUS, &plan) < 0 || method < 1 ||
 		method > plan->n_methods)
 		return task_error(400, "\"node\" and \"method\" must name a fence method of the draft; the first is 1.");

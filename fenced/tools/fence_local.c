@@ -70,6 +70,25 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 	qb_loop_stop(l->loop);
 }
 
+int fence_local_open_draft(struct fence_local *l, const char *tool, struct clu_conf *conf)
+{
+	struct clu_buf errs = CLU_BUF_INIT;
+
+	*l = (struct fence_local){ .tool = tool, .conf = conf };
+	if (clu_opt_read(clu_node_child(clu_conf_root(l->conf), "fence_daemon"), agents_opts,
+		    sizeof(agents_opts) / sizeof(agents_opts[0]), l, &errs))
+		fprintf(stderr, "%s: %s\n", tool, clu_buf_text(&errs));
+	/* What is wrong with it is the validator's to say. */
+	clu_opt_read(clu_node_child(clu_conf_root(l->conf), "cman"), &two_node_opt, 1, l, &errs);
+	clu_buf_free(&errs);
+	l->agent_path = *l->agent_path ? l->agent_path : NULL;
+	l->loop = qb_loop_create();
+	l->children = l->loop ? clu_children_new(l->loop, on_end, l) : NULL;
+	if (!l->children)
+		fprintf(stderr, "%s: out of memory\n", tool);
+	return l->children ? 0 : -ENOMEM;
+}
+
 static int open_as(struct fence_local *l, const char *tool, bool reader)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -83,20 +102,7 @@ static int open_as(struct fence_local *l, const char *tool, bool reader)
 		fprintf(stderr, "%s: no usable cluster.conf; start ccsd, or fix %s\n%s", tool, clu_path(CLU_PATH_CONF),
 			clu_buf_text(&errs));
 	clu_buf_free(&errs);
-	if (r < 0)
-		return r;
-	if (clu_opt_read(clu_node_child(clu_conf_root(l->conf), "fence_daemon"), agents_opts,
-		    sizeof(agents_opts) / sizeof(agents_opts[0]), l, &errs))
-		fprintf(stderr, "%s: %s\n", tool, clu_buf_text(&errs));
-	/* What is wrong with it is the validator's to say. */
-	clu_opt_read(clu_node_child(clu_conf_root(l->conf), "cman"), &two_node_opt, 1, l, &errs);
-	clu_buf_free(&errs);
-	l->agent_path = *l->agent_path ? l->agent_path : NULL;
-	l->loop = qb_loop_create();
-	l->children = l->loop ? clu_children_new(l->loop, on_end, l) : NULL;
-	if (!l->children)
-		fprintf(stderr, "%s: out of memory\n", tool);
-	return l->children ? 0 : -ENOMEM;
+	return r < 0 ? r : fence_local_open_draft(l, tool, l->conf);
 }
 
 int fence_local_open(struct fence_local *l, const char *tool)

@@ -27,6 +27,7 @@ struct fence_local {
 /* These print what fails on stderr, behind the tool's name. */
 int fence_local_open(struct fence_local *l, const char *tool); /* close it in any case */
 int fence_local_open_masked(struct fence_local *l, const char *tool); /* the same with a reader's copy of the file */
+int fence_local_open_draft(struct fence_local *l, const char *tool, struct clu_conf *conf); /* it takes the reference */
 void fence_local_close(struct fence_local *l);
 /* By the full name, else by the short one. The result points into the document; NULL: no such node. */
 const char *fence_local_node(const struct fence_local *l, const char *given);

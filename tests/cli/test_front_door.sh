@@ -16,6 +16,9 @@ expect 2 'one argument too many' hawser apply a b
 expect 2 'NAME is missing' hawser init
 expect 2 'from 1 to 65535' hawser join --port 65536
 expect 1 'in no cluster' hawser status
+expect 1 'nothing to take over' hawser takeover
+expect 2 'takes only' hawser takeover --offer --back
+expect 2 'go with --offer' hawser takeover --back --port 1
 expect 1 'cannot be read' hawser apply "$tmp/none"
 printf '<cluster>\n<rm>\n</cluster>\n' >"$tmp/broken"
 expect 1 'broken:[0-9]' hawser apply "$tmp/broken"

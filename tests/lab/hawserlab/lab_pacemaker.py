@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Debian's Pacemaker on the nodes of a lab, for the benchmarks.
+"""Debian's Pacemaker on the nodes of a lab, for the benchmarks and the takeover.
 
 Pacemaker gets the same corosync.conf, the same fence agent and the same resource agents as Hawser: only the managers
 differ. Its packages are unpacked into the build folder and seen by the nodes alone, since resource agents behave
@@ -60,7 +60,7 @@ def unpack() -> None:
     shutil.rmtree(new, ignore_errors=True)
     os.makedirs("%s/%s" % (new, AGENTS))
     plan = run_checked(["apt-get", "-s", "--reinstall", "--no-install-recommends", "install", "pacemaker",
-                        "pacemaker-cli-utils"])
+                        "pacemaker-cli-utils", "resource-agents-paf"])
     subprocess.run(["apt-get", "-qq", "download", *re.findall(r"^Inst (\S+)", plan, re.M)], cwd=new, check=True,
                    timeout=600)
     for package in glob.glob(new + "/*.deb"):

@@ -152,12 +152,12 @@ static json_t *put_aside(const json_t *request)
 {
 	const char *state = clu_path(CLU_PATH_STATE), *folder = task_format("%s/" KEPT "%lld", state, (long long)time(NULL));
 	json_t *files = find_files(task_format("{%s,%s/*}", clu_path(CLU_PATH_CONF), state));
+	struct task_output said;
 
 	if (hawser_runs())
 		return task_error(409, "Hawser runs on this node. Stop it: systemctl disable --now hawser.target");
 	FOR_EACH(file, files) {
 		const char *path = json_string_value(file);
-		struct task_output said;
 		int r;
 
 		if (!strcmp(path, record_path()) || task_begins(path, task_format("%s/" KEPT, state)))
@@ -167,7 +167,8 @@ static json_t *put_aside(const json_t *request)
 		if ((said = TASK_RUN("/bin/mv", "--backup=numbered", "--target-directory", folder, "--", path)).code)
 			return outcome(said.err);
 	}
-	return outcome(remove_files(task_format("%s/rgmanager.*", clu_path(CLU_PATH_RUN))));
+	said = TASK_RUN("/bin/rm", "-rf", "--", task_format("%s/rgmanager.definitions", clu_path(CLU_PATH_RUN)));
+	return outcome(said.code ? said.err : remove_files(task_format("%s/rgmanager.*", clu_path(CLU_PATH_RUN))));
 }
 
 static json_t *stop_pacemaker(const json_t *request)

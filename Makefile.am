@@ -15,7 +15,7 @@ ROOMS = lib/core lib/base lib/shell lib/ask ccsd/core ccsd/check ccsd/daemon ccs
 	fenced/core/state fenced/core/decide fenced/core/member fenced/core/lease fenced/core/status fenced/core/machine \
 	fenced/core/exec fenced/core/request \
 	rgmanager/core/defs rgmanager/core/state rgmanager/core/place rgmanager/core/member rgmanager/core/machine \
-	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/daemon rgmanager/lib rgmanager/tools \
+	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/model rgmanager/daemon rgmanager/lib rgmanager/tools \
 	dlm/core dlm/core/state dlm/core/lock dlm/core/query dlm/core/space dlm/daemon dlm/lib dlm/tools
 # lib/compat has what the system headers of some platforms lack.
 AM_CPPFLAGS = $(ROOMS:%=-I$(srcdir)/%) -I$(builddir)/proto -idirafter $(srcdir)/lib/compat \

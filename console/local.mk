@@ -36,7 +36,7 @@ hawser_console_SOURCES = console/console_main.c \
 	console/broker/console_events.c console/broker/console_logs.c console/broker/console_report.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
-hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
+hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) $(TASKS_INCLUDES) -I$(srcdir)/rgmanager/model -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
 	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib -I$(srcdir)/cman/tools $(LVS_INCLUDES)
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS)
 hawser_console_LDADD = libconsolegate.la libtasks.la libccstool.la libadmin.la libccsmodel.la libccstext.la \

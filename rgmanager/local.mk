@@ -2,9 +2,9 @@
 # The core is a library of its own: the daemon, rg_test, the simulator and the tests link it.
 noinst_LTLIBRARIES += librgcore.la
 RGCORE_SOURCES = \
-	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/core/defs/rg_catalogue.c rgmanager/core/defs/rg_catalogue.h \
-	rgmanager/core/defs/rg_defs.c rgmanager/core/defs/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
-	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
+	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/model/rg_catalogue.c rgmanager/model/rg_catalogue.h \
+	rgmanager/model/rg_defs.c rgmanager/model/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
+	rgmanager/model/rg_lvs.c rgmanager/model/rg_lvs.h rgmanager/model/rg_meta.c rgmanager/model/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
 	rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
@@ -34,13 +34,12 @@ RGCORE_SOURCES = \
 	rgmanager/core/state/rg_ledger.c rgmanager/core/state/rg_ledger.h rgmanager/core/place/rg_holders.c \
 	rgmanager/core/report/rg_state_file.c \
 	rgmanager/compat/rg_v7.h rgmanager/compat/rg_v7_identity.c rgmanager/compat/rg_v7_ledger.c \
-	rgmanager/compat/rg_v7_left.c rgmanager/compat/rg_v7_wire.c \
+	rgmanager/compat/rg_v7_left.c rgmanager/compat/rg_v7_wire.c rgmanager/compat/rg_v7_disks.c rgmanager/compat/rg_unrecorded.c \
 	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
 	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \
 	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
 	rgmanager/core/machine/rg_machine_priv.h rgmanager/core/machine/rg_maintenance.c rgmanager/core/machine/rg_migrate.c \
-	rgmanager/core/machine/rg_arena.c rgmanager/core/machine/rg_arena.h \
-	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/core/machine/rg_proto.c \
+	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/compat/rg_proto.c \
 	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_search.c \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
@@ -50,7 +49,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_answers_report.c rgmanager/core/exec/rg_guard.c \
 	rgmanager/core/exec/rg_agent_text.c \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
-	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
+	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_look.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
 	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c \
 	rgmanager/core/exec/rg_definition.c rgmanager/core/exec/rg_resume.c \
@@ -60,13 +59,13 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_ledger_file.c rgmanager/core/report/rg_quorum_report.c \
 	rgmanager/core/report/rg_fitness.c \
 	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
-	rgmanager/core/report/rg_track.h rgmanager/core/report/rg_track.c rgmanager/core/defs/rg_router_report.h \
+	rgmanager/core/report/rg_track.h rgmanager/core/report/rg_track.c rgmanager/model/rg_router_report.h \
 	rgmanager/core/report/rg_report_priv.h rgmanager/core/report/rg_resources.c rgmanager/core/report/rg_retry.c \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \
 	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
 	rgmanager/core/request/rg_request.c rgmanager/core/request/rg_request.h rgmanager/core/request/rg_request_priv.h \
-	rgmanager/core/request/rg_applied.c rgmanager/core/rg_replica.c rgmanager/core/rg_replica.h \
-	rgmanager/core/rg_rehearsal.c rgmanager/core/rg_rehearsal.h \
+	rgmanager/core/request/rg_applied.c rgmanager/lib/rg_replica.c rgmanager/lib/rg_replica.h \
+	rgmanager/lib/rg_rehearsal.c rgmanager/lib/rg_rehearsal.h \
 	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
 	rgmanager/core/defs/rg_identity.c rgmanager/core/defs/rg_identity.h rgmanager/core/place/rg_claimed.c \
 	rgmanager/core/machine/rg_claims.c rgmanager/core/report/rg_claims_report.c rgmanager/core/exec/rg_change.c \
@@ -239,7 +238,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
-		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
+		"$$(find $(srcdir)/rgmanager -name $(@F))" >$@.new && mv $@.new $@
 CLEANFILES += $(RG_PLANTED_SOURCES)
 EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations
 

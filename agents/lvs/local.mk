@@ -63,8 +63,8 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \
 	agents/lvs/directors/lvs_marks.h agents/lvs/directors/lvs_nft.c agents/lvs/directors/lvs_nft_table.c \
 	agents/lvs/directors/lvs_nft_table.h agents/lvs/directors/lvs_sysctl.c agents/lvs/directors/lvs_sysctl.h \
-	agents/lvs/config/lvs_cluster.c agents/lvs/config/lvs_cluster.h rgmanager/core/defs/rg_lvs.c
-lvsd_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
+	agents/lvs/config/lvs_cluster.c agents/lvs/config/lvs_cluster.h rgmanager/model/rg_lvs.c
+lvsd_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/model
 lvsd_CFLAGS = $(LVS_CFLAGS) -pthread
 lvsd_LDADD = liblvsask.la liblvskey.la liblvscheck.la liblvscore.la libhwip.la libclushell.la libclubase.la $(NFT_LIBS) \
 	$(CPG_LIBS) $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
@@ -75,8 +75,8 @@ lvsadm_LDADD = liblvsask.la liblvscore.la libclubase.la $(JANSSON_LIBS)
 
 sbin_PROGRAMS += lvs_convert
 lvs_convert_SOURCES = agents/lvs/tools/lvs_convert.c agents/lvs/tools/lvs_site.c agents/lvs/tools/lvs_site.h \
-	rgmanager/core/defs/rg_lvs.c
-lvs_convert_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
+	rgmanager/model/rg_lvs.c
+lvs_convert_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/model
 lvs_convert_CFLAGS = $(LVS_CFLAGS)
 lvs_convert_LDADD = liblvscore.la libclubase.la
 

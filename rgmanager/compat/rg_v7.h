@@ -6,6 +6,21 @@
 #include "rg_cluster.h"
 #include "rgmanager.pb-c.h"
 
+struct rg;
+
+/* rg_unrecorded.c */
+void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
+const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why its stop must fail, after "this node"; or NULL */
+
+/* rg_v7_disks.c */
+#define RG_V7_DISK_CHECK "unmounted" /* an action of the fs agent */
+void rg_v7_hand_back(const struct rg_cluster *c, struct rg_svc *s); /* an operator may have mounted its disks */
+bool rg_v7_searches_disks(const struct rg_cluster *c, const struct rg_svc *s);
+bool rg_v7_awaits_disks(const struct rg_svc *s, uint32_t nodeid); /* its start on that node waits for the search */
+/* Takes a node's answer. true: it holds the start up, and `why` says so. */
+bool rg_v7_disk_answer(const struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid, bool absent, const char *found,
+	char why[RG_WHY_MAX]);
+
 /* rg_v7_identity.c: the questions of rg_identity.h, with the fewer spellings of protocol 7 */
 bool rg_v7_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]); /* false: x has none */
 bool rg_v7_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
@@ -30,5 +45,7 @@ void rg_wire_put_flag(Hawser__RgMessage *m); /* before a message is sent */
 void rg_wire_take_flag(Hawser__RgMessage *m); /* before a message is applied */
 uint32_t rg_wire_home(const struct rg_svc *s);
 void rg_wire_take_home(struct rg_svc *s, uint32_t home);
+void rg_v7_end_services(const struct rg_cluster *c, struct clu_buf *ret); /* appends to a snapshot, behind its services */
+void rg_v7_drop_end(Hawser__RgSnapshot *snap);
 
 #endif

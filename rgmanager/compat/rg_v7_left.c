@@ -98,7 +98,7 @@ static void pack(struct entry *e, struct clu_buf *ret)
 	m.drains = e->kind == DRAINS ? e->number : 0;
 	m.drained = &e->number;
 	m.n_drained = e->kind == DRAINED;
-	rg_pack(&m.base, ret);
+	clu_pb_pack(ret, &m.base);
 }
 
 int rg_v7_left_read(const void *data, size_t len, struct clu_buf *ret)

@@ -43,3 +43,16 @@ void rg_wire_take_home(struct rg_svc *s, uint32_t home)
 	s->lenient = home == HOME_LENIENT;
 	s->home = s->lenient ? 0 : home;
 }
+
+/* With a required version, version 7 expects a last service without a name. */
+void rg_v7_end_services(const struct rg_cluster *c, struct clu_buf *ret)
+{
+	if (c->required_version)
+		clu_pb_head(ret, CLU_PB_FIELD(rg_snapshot, services), 0);
+}
+
+void rg_v7_drop_end(Hawser__RgSnapshot *snap)
+{
+	if (snap->required_version && snap->n_services)
+		snap->n_services--;
+}

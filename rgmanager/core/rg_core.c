@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Hands each event to its layer. */
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,6 +20,7 @@ struct rg *rg_new(const struct rg_options *opt)
 	rg->opt = *opt;
 	rg->next_child = 1;
 	rg->next_ticket = 1;
+	rg->files[RG_FILE_HISTORY].path = opt->history_path;
 	if (opt->history_len)
 		clu_buf_append(&rg->record.former, opt->history, opt->history_len);
 	rg->opt.ledger = rg->opt.left = rg->opt.history = NULL;
@@ -206,7 +206,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		break;
 	case CLU_EV_STORED:
-		if (!rg_record_stored(rg, &ev->u.stored) && !rg_sync_file_stored(rg, &ev->u.stored))
+		if (!rg_sync_file_stored(rg, &ev->u.stored))
 			rg_file_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:

@@ -5,6 +5,7 @@
 #include "rg_preflight.h"
 #include "rg_request.h"
 #include "rg_track.h"
+#include "rg_v7.h"
 
 static void exit_without_corosync(struct rg *rg)
 {
@@ -34,17 +35,6 @@ static void reset_lacks(struct rg *rg)
 	}
 }
 
-static void reset_survey(struct rg *rg)
-{
-	rg->survey_sent = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_local *l = rg->cluster.svcs[i]->local;
-
-		l->surveyed = 0;
-		l->op.survey = l->op.survey ? UINT64_MAX : 0;
-	}
-}
-
 static void reset_services(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
@@ -55,45 +45,16 @@ static void reset_services(struct rg *rg)
 		l->inited = l->inherited = left && rg->opt.no_init_stop && (l->active || rg_was_left_running(rg, l));
 		l->look = left && !l->inited;
 		/* The transitions of the old state mean nothing in the new one. */
-		l->done_txn = l->failed_txn = l->search_done = l->op.txn = 0;
+		l->done_txn = l->failed_txn = l->search_done = l->surveyed = l->op.txn = 0;
 	}
 }
 
-static void reset_conf(struct rg *rg)
+static void forget_reports(struct rg *rg)
 {
-	rg->conf_sent = 0;
-}
-
-static void reset_ledger(struct rg *rg)
-{
-	rg->ledger.said = false;
-}
-
-static void reset_quorum(struct rg *rg)
-{
-	rg->said_quorum_view = 0;
-	rg->quorum_waits.n = 0;
-}
-
-static void reset_fenced(struct rg *rg)
-{
+	rg->conf_sent = rg->survey_sent = rg->said_quorum_view = 0;
+	rg->ledger.said = rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->heartbeat.under_way = false;
+	rg->quorum_waits.n = rg->kept.n = 0;
 	rg->tracker = (struct clu_lost){ 0 };
-}
-
-static void reset_ready(struct rg *rg)
-{
-	rg->ready_sent = false;
-}
-
-static void reset_leaving(struct rg *rg)
-{
-	rg->leave_asked = rg->stop_asked = false;
-	rg->kept.n = 0;
-}
-
-static void reset_alive(struct rg *rg)
-{
-	rg->heartbeat.under_way = false;
 }
 
 static void reset_preflight(struct rg *rg)
@@ -122,30 +83,30 @@ static const struct duty {
 	{ rg_resume_take_over, NULL, NULL },
 	/* Programs and files. They precede the reports, so that a failover waits for none of those. */
 	{ rg_follow_eviction, NULL, NULL },
-	{ rg_survey_act, NULL, reset_survey },
+	{ rg_survey_act, NULL, NULL },
 	{ rg_local_act, rg_local_deadline, reset_services },
 	{ rg_copies_act, rg_copies_deadline, NULL },
 	{ rg_sync_file_act, rg_sync_file_deadline, NULL },
 	{ rg_events_act, NULL, NULL },
 	{ rg_record_act, rg_record_deadline, NULL },
 	/* Reports that the group needs before this node is ready. */
-	{ rg_say_conf, rg_conf_deadline, reset_conf },
-	{ rg_ledger_act, NULL, reset_ledger },
+	{ rg_say_conf, rg_conf_deadline, NULL },
+	{ rg_ledger_act, NULL, NULL },
 	{ rg_files_act, rg_files_deadline, NULL },
-	{ rg_say_quorum, NULL, reset_quorum },
-	{ rg_say_fenced, NULL, reset_fenced },
+	{ rg_say_quorum, NULL, NULL },
+	{ rg_say_fenced, NULL, NULL },
 	{ rg_tracks_act, rg_tracks_deadline, NULL },
 	{ rg_probes_act, rg_probes_deadline, rg_probes_resend },
 	{ rg_say_claims, NULL, NULL },
 	{ rg_preflight_act, rg_preflight_deadline, reset_preflight },
 	/* Readiness, and the other reports. */
-	{ rg_say_ready, rg_ready_deadline, reset_ready },
+	{ rg_say_ready, rg_ready_deadline, NULL },
 	{ rg_say_go, rg_go_deadline, NULL },
-	{ rg_say_leaving, rg_shutdown_deadline, reset_leaving },
+	{ rg_say_leaving, rg_shutdown_deadline, NULL },
 	{ rg_say_failback, NULL, NULL },
 	{ rg_say_retry, NULL, NULL },
 	{ rg_say_recoveries, rg_recovery_deadline, NULL },
-	{ rg_say_alive, rg_alive_deadline, reset_alive },
+	{ rg_say_alive, rg_alive_deadline, NULL },
 	/* The daemon's end, fenced and clients. */
 	{ exit_without_corosync, NULL, NULL },
 	{ rg_ask_fence_due, rg_ask_fence_deadline, reset_fence_requests },
@@ -173,6 +134,7 @@ uint64_t rg_duties_deadline(const struct rg *rg)
 
 void rg_duties_reset(struct rg *rg)
 {
+	forget_reports(rg);
 	for (const struct duty *d = duties; d->act; d++)
 		if (d->reset)
 			d->reset(rg);

@@ -68,12 +68,16 @@ def test_a_header_has_one_name():
 
 def test_a_core_knows_only_cores():
     def home(room):
-        return room.replace("rgmanager/compat", "rgmanager/core").split("/")[:2]
+        return re.sub("rgmanager/(compat|model)", "rgmanager/core", room).split("/")[:2]
 
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
              if ("/core" in own or "core" in home(own)) and room not in ("lib/core", "proto")
              and home(room) != home(own)]
     assert not wrong, "a core may use lib/core, proto and its own folder:\n" + "\n".join(wrong)
+
+
+def test_the_model_of_rgmanager_knows_no_service_state():
+    assert {room for _, own, _, room in includes() if own == "rgmanager/model"} == {"lib/core", "rgmanager/model"}
 
 
 def test_a_core_beside_its_daemon_knows_only_cores():
@@ -92,7 +96,7 @@ def calls(layers, prefix):
     home = {name: path for path, code in sources.items()
             for name in re.findall(r"^(?!static)[a-z][^\n(]*\b(%s\w+)\([^;{]*\n\{" % prefix, code, re.M)}
     # Any mention counts, so a pointer to the function does too. A type may have a function's name.
-    mention = re.compile(r"(?<!struct )(?<!enum )\b%s\w+\b(?!\.h)" % prefix)
+    mention = re.compile(r"(?<!struct )(?<!enum )(?<!CLU_PB_FIELD\()\b%s\w+\b(?!\.h)" % prefix)
     return [(path, name, home[name]) for path, code in sources.items()
             for name in sorted(set(mention.findall(re.sub(r"/\*.*?\*/", "", code, flags=re.S))))
             if home.get(name, path) != path]
@@ -326,7 +330,7 @@ def test_a_page_that_is_named_exists():
 
 
 def test_the_route_of_a_service_has_one_writer():
-    writes = re.compile(r"(\bs|svcs\[\w+\])->(want|armed|target|moving|home|tried\.n) = |rg_ids_(add|del)\(&s->tried"
+    writes = re.compile(r"(\bs|\bdst|svcs\[\w+\])->(want|armed|target|moving|home|tried\.n) = |rg_ids_(add|del)\(&s->tried"
                         r"|>flags [|&]?= .*RG_FLAG_FROZEN")
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/") and writes.search(text(path))}
@@ -334,7 +338,7 @@ def test_the_route_of_a_service_has_one_writer():
 
 
 def test_the_state_of_a_service_has_one_writer():
-    writes = re.compile(r"(\bs|svcs\[\w+\])->(state|owner) = ")
+    writes = re.compile(r"(\bs|\bdst|svcs\[\w+\])->(state|owner) = ")
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/core/") and writes.search(text(path))}
     assert writers == {"rg_svc.c", "rg_msg.c"}, "use rg_svc_apply(); only a snapshot is loaded directly"

@@ -23,7 +23,7 @@ KEYS = {"totem_keys": "totem", "link_keys": "interface"}
 # An argument of a call, itself a call perhaps.
 ARGUMENT = r'(?:[^(),]|\((?:[^()]|\([^()]*\))*\))+'
 # They read something else with the same functions: agents' metadata, a simulation's own text.
-OTHER_TEXTS = ("rgmanager/core/defs/rg_meta.c", "rgmanager/core/defs/rg_catalogue.c", "rgmanager/daemon/rg_agents.c",
+OTHER_TEXTS = ("rgmanager/model/rg_meta.c", "rgmanager/model/rg_catalogue.c", "rgmanager/daemon/rg_agents.c",
                "ccsd/check/ccsd_refs_params.c")
 
 

@@ -13,10 +13,8 @@
 
 static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
-	m.kind = RG_M_RESULT;
-	m.svc = s->name;
 	m.txn = s->txn;
 	m.code = code;
 	m.why = (char *)why;
@@ -114,7 +112,6 @@ static void apply(struct rg *rg, struct rg_svc *s)
 		down = (struct rg_plan){ 0 };
 		for (unsigned i = 0; i < up.n; i++)
 			rg_plan_add(&l->op.plan, up.steps[i].inst, up.steps[i].kind, rg_step_name(up.steps[i].kind));
-		rg->error = l->op.plan.error ? l->op.plan.error : rg->error;
 		rg_op_run(rg, s);
 	}
 	rg_plan_free(&down);

@@ -15,21 +15,12 @@ static uint64_t check_due(const struct rg_inst *i, unsigned k)
 	return interval ? i->check_ms[k] + (uint64_t)interval * 1000 : CLU_NEVER;
 }
 
-/* Switched off, or below what is. */
-static bool below_disabled(const struct rg_inst *i)
-{
-	for (; i; i = i->parent)
-		if (i->state == RG_I_DISABLED)
-			return true;
-	return false;
-}
-
 uint64_t rg_first_check_due(struct rg_inst *tree)
 {
 	uint64_t t = CLU_NEVER;
 
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i)) {
-		if (below_disabled(i))
+		if (rg_below_disabled(i))
 			continue;
 		for (unsigned k = 0; k < i->n_checks; k++)
 			if (check_due(i, k) < t)
@@ -44,64 +35,35 @@ uint64_t rg_check_deadline(const struct rg_svc *s)
 }
 
 /* Of the checks that are due the deepest one; -1 when none is. */
-static int deepest_due(const struct rg_inst *i, uint64_t now_ms, unsigned *ret_action)
+static int deepest_due(const struct rg_inst *i, uint64_t now_ms)
 {
 	int best = -1;
 
 	for (unsigned k = 0; k < i->n_checks; k++)
 		if (check_due(i, k) <= now_ms &&
-			(best < 0 || i->actions[i->checks[k]].depth > i->actions[i->checks[best]].depth)) {
+			(best < 0 || i->actions[i->checks[k]].depth > i->actions[i->checks[best]].depth))
 			best = (int)k;
-			*ret_action = i->checks[k];
-		}
 	return best;
 }
 
 bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_plan all = { 0 };
 	struct rg_op *op = &s->local->op;
+	unsigned n = 0;
 
-	rg_plan_order(&all, s->local->tree);
 	rg_op_begin(rg, s, RG_OP_CHECK, s->txn);
-	for (unsigned i = 0; i < all.n; i++) {
-		unsigned action = 0;
-		int check = deepest_due(all.steps[i].inst, rg->now_ms, &action);
+	rg_plan_order(&op->plan, s->local->tree);
+	for (unsigned k = 0; k < op->plan.n; k++) {
+		struct rg_inst *i = op->plan.steps[k].inst;
+		int check = deepest_due(i, rg->now_ms);
 
-		if (check < 0 || below_disabled(all.steps[i].inst))
-			continue;
-		rg_plan_add(&op->plan, all.steps[i].inst, RG_STEP_CHECK, NULL);
-		if (op->plan.error)
-			break;
-		op->plan.steps[op->plan.n - 1].action = (int)action;
-		op->plan.steps[op->plan.n - 1].check = (unsigned)check;
+		if (check >= 0 && !rg_below_disabled(i))
+			op->plan.steps[n++] = (struct rg_step){ i, RG_STEP_CHECK, (int)i->checks[check], (unsigned)check };
 	}
-	if (all.error || op->plan.error)
-		rg->error = all.error ? all.error : op->plan.error;
-	rg_plan_free(&all);
-	if (!op->plan.n)
+	op->plan.n = n;
+	if (!n && !op->plan.error)
 		op->kind = RG_OP_NONE;
 	return op->kind != RG_OP_NONE;
-}
-
-void rg_look_plan(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_plan all = { 0 };
-	struct rg_op *op = &s->local->op;
-
-	if (s->local->tree && !rg_is_foreign(rg, s))
-		rg_plan_order(&all, s->local->tree);
-	rg_op_begin(rg, s, RG_OP_LOOK, 0);
-	for (unsigned i = 0; i < all.n; i++)
-		if (all.steps[i].inst->n_checks && !(s->local->active && below_disabled(all.steps[i].inst))) {
-			rg_plan_add(&op->plan, all.steps[i].inst, RG_STEP_CHECK, NULL);
-			if (op->plan.error)
-				break;
-			op->plan.steps[op->plan.n - 1].action = (int)all.steps[i].inst->checks[0];
-		}
-	if (all.error || op->plan.error)
-		rg->error = all.error ? all.error : op->plan.error;
-	rg_plan_free(&all);
 }
 
 static void switch_off(struct rg_inst *part)
@@ -124,8 +86,6 @@ static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, 
 	op->n_down = op->plan.n;
 	if (restart)
 		rg_plan_start(&op->plan, part);
-	if (op->plan.error)
-		rg->error = op->plan.error;
 }
 
 /* Nothing else bounds the restarts of a subtree without __max_restarts. true: i is checked again after a pause. */

@@ -17,6 +17,10 @@ void rg_copies_act(struct rg *rg);
 uint64_t rg_copies_deadline(const struct rg *rg);
 const struct rg_position *rg_copy_position(const struct rg *rg, const struct rg_svc *s); /* of this node; NULL: not known */
 
+/* rg_definition.c */
+void rg_definition_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
+void rg_definition_mark_active(const struct clu_buf *header, struct rg_inst *tree); /* sets left_active */
+
 /* rg_disk.c */
 bool rg_disks_are_free(const struct rg *rg, const struct rg_svc *s); /* no other node holds one, by any name */
 
@@ -31,6 +35,7 @@ uint64_t rg_local_deadline(const struct rg *rg);
 /* rg_op.c */
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn);
 void rg_op_run(struct rg *rg, struct rg_svc *s);
+void rg_mark_started(const struct rg *rg, struct rg_inst *i); /* its checks count from now */
 void rg_on_child(struct rg *rg, const struct clu_child_end *e);
 
 /* rg_order.c */
@@ -43,13 +48,13 @@ void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news); /* before the n
 /* rg_renew.c */
 void rg_look_again(struct rg *rg);
 uint64_t rg_look_deadline(const struct rg *rg);
+bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
 void rg_say_lacks(struct rg *rg);
 void rg_trees_renew(struct rg *rg); /* if another cluster.conf has come into force */
 
 /* rg_resume.c */
 void rg_resume(struct rg *rg); /* at the START event */
 bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perhaps, by an earlier daemon of this boot */
-void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
 
 /* rg_share.c */
 bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */

@@ -7,6 +7,21 @@
 #include "rg_delta.h"
 #include "rg_exec.h"
 
+/* Exit codes of agents. */
+#define RG_BAD_ARGUMENTS 2
+#define RG_NOT_INSTALLED 5
+#define RG_NOT_CONFIGURED 6
+#define RG_NOT_RUNNING 7
+
+/* Switched off, or below what is. */
+static inline bool rg_below_disabled(const struct rg_inst *i)
+{
+	for (; i; i = i->parent)
+		if (i->state == RG_I_DISABLED)
+			return true;
+	return false;
+}
+
 /* rg_agent_text.c */
 const char *rg_agent_reason(const char *tail);
 void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX]); /* of its output, without secrets */
@@ -19,7 +34,6 @@ void rg_change_validated(struct rg *rg, struct rg_svc *s);
 /* rg_check.c */
 uint64_t rg_check_deadline(const struct rg_svc *s);
 bool rg_check_plan(struct rg *rg, struct rg_svc *s);
-void rg_look_plan(struct rg *rg, struct rg_svc *s); /* does it run here? one check of each resource */
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 
 /* rg_contain.c */
@@ -90,29 +104,26 @@ bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_g
 
 /* rg_definition.c */
 void rg_definition_prepare(struct rg *rg); /* a new cluster.conf is in force */
-void rg_definition_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
 void rg_definition_remove(struct rg *rg, const char *service);
 size_t rg_definition_header(const struct rg_definition_record *r, struct clu_buf *ret); /* returns its length */
 unsigned rg_definition_left_out(const struct clu_buf *header); /* resources that had no agent at the start */
-void rg_definition_mark_active(const struct clu_buf *header, struct rg_inst *tree); /* sets left_active */
 
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 
 /* rg_renew.c */
 void rg_look_later(struct rg *rg); /* for missing agents, and whether refused definitions are accepted */
-bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
 void rg_tree_advance(struct rg *rg, struct rg_svc *s); /* what runs is `next` from now on; the two trees change places */
 void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
 
 /* rg_resume.c */
-const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why its stop must fail, after "this node"; or NULL */
 void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
-/* rg_search_run.c */
+/* rg_look.c */
 uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to check */
-void rg_search_plan(const struct rg *rg, struct rg_svc *s);
-void rg_search_end(struct rg *rg, struct rg_svc *s);
+void rg_look_plan(struct rg *rg, struct rg_svc *s, enum rg_look look); /* of an RG_OP_LOOK that has just begun */
+void rg_look_step_failed(struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
+void rg_look_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
 struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id); /* NULL: none; root may be NULL */

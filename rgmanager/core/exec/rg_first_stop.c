@@ -55,6 +55,5 @@ void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s)
 		if (!op->plan.error)
 			op->plan.steps[op->plan.n - 1] = stops.steps[k];
 	}
-	rg->error = op->plan.error ? op->plan.error : rg->error;
 	rg_plan_free(&stops);
 }

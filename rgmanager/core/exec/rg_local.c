@@ -91,8 +91,8 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		l->next_check_ms = 0;
 	}
 	if (s->req_verb == RG_V_MIGRATE && l->done_txn != s->txn) {
-		snprintf(l->op.target, sizeof(l->op.target), "%s", rg_node_name(rg, s->target));
 		rg_op_begin(rg, s, RG_OP_MIGRATE, s->txn);
+		snprintf(l->op.target, sizeof(l->op.target), "%s", rg_node_name(rg, s->target));
 		rg_op_run(rg, s);
 	} else if (s->req_verb == RG_V_CONVALESCE && l->done_txn != s->txn) {
 		rg_op_begin(rg, s, RG_OP_CONVALESCE, s->txn);
@@ -168,15 +168,17 @@ static void act(struct rg *rg, struct rg_svc *s)
 		rg_op_begin(rg, s, RG_OP_STOP, s->txn);
 	} else if (is_stray(rg, s)) {
 		rg_op_begin(rg, s, RG_OP_STOP, 0);
-	} else if (may_init(rg, s) && l->look) {
-		rg_look_plan(rg, s);
+	} else if (may_init(rg, s) && (l->look || looks_first(rg, s))) {
+		rg_op_begin(rg, s, RG_OP_LOOK, 0);
+		rg_look_plan(rg, s, l->look ? RG_LOOK_FROZEN : RG_LOOK_NEW_GUEST);
 	} else if (may_init(rg, s)) {
-		rg_op_begin(rg, s, looks_first(rg, s) ? RG_OP_FIND : RG_OP_STOP, 0);
+		rg_op_begin(rg, s, RG_OP_STOP, 0);
 		l->op.first_stop = true;
 		rg_first_stop_add_probes(rg, s);
 		rg->inits++;
 	} else if (!emergency(rg) && rg->now_ms >= rg_search_deadline(rg, s)) {
-		rg_op_begin(rg, s, RG_OP_SEARCH, s->search);
+		rg_op_begin(rg, s, RG_OP_LOOK, s->search);
+		rg_look_plan(rg, s, RG_LOOK_SEARCH);
 	} else if (emergency(rg) || s->owner != rg->self) {
 		return;
 	} else if (s->state == RG_STARTING) {
@@ -239,14 +241,12 @@ void rg_local_act(struct rg *rg)
 /* An operation has ended: a configuration that came meanwhile, and a stop that others wait for. */
 void rg_local_ended(struct rg *rg, struct rg_svc *s)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_INITED, s);
 
 	if (s->local->rebuild)
 		rg_tree_renew(rg, s);
 	rg_say_lacks(rg);
 	if (s->local->inited && rg_ids_has(&s->init_wait, rg->self)) {
-		m.kind = RG_M_INITED;
-		m.svc = s->name;
 		m.found_running = s->local->found;
 		rg_send(rg, &m);
 	}

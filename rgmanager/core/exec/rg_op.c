@@ -6,11 +6,8 @@
 
 #include "rg_agent_env.h"
 #include "rg_exec_priv.h"
+#include "rg_v7.h"
 
-#define RG_BAD_ARGUMENTS 2
-#define RG_NOT_INSTALLED 5
-#define RG_NOT_CONFIGURED 6
-#define RG_NOT_RUNNING 7 /* exit code of a check */
 #define AGAIN_MS 100 /* a step that has to wait is judged again after this time */
 
 static void op_end(struct rg *rg, struct rg_svc *s);
@@ -154,17 +151,14 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 {
 	struct rg_local *l = s->local;
 	struct rg_op *op = &l->op;
-	char target[sizeof(op->target)];
 	const char *lack;
 
 	/* The agent may have been installed a moment ago. */
 	if (kind == RG_OP_STOP && (txn || l->missing_agent.len) && l->tree_has_gaps && !s->gone)
 		rg_tree_renew(rg, s);
-	memcpy(target, op->target, sizeof(target));
 	rg_plan_free(&op->plan);
 	l->next_check_ms = 0;
 	*op = (struct rg_op){ .kind = kind, .txn = txn, .begun_ms = rg->now_ms };
-	memcpy(op->target, target, sizeof(target));
 	switch (kind) {
 	case RG_OP_START:
 		begin_start(rg, s);
@@ -189,12 +183,6 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 			clu_out_note(rg->out, CLU_WARNING, "rg.forgotten", s->name, "", "",
 				"it was removed from cluster.conf before this rgmanager started, and may run on here; stop it by hand", NULL);
 		break;
-	case RG_OP_FIND:
-		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, rg_check_action(l->tree));
-		break;
-	case RG_OP_SEARCH:
-		rg_search_plan(rg, s);
-		break;
 	case RG_OP_VALIDATE:
 		rg_plan_validation(&op->plan, l->tree, l->next);
 		break;
@@ -214,11 +202,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 	case RG_OP_LOOK:
 		break;
 	}
-	if (op->plan.error)
-		rg->error = op->plan.error;
 }
 
-static void mark_started(struct rg *rg, struct rg_inst *i)
+void rg_mark_started(const struct rg *rg, struct rg_inst *i)
 {
 	i->state = RG_I_STARTED;
 	for (unsigned k = 0; k < RG_MAX_CHECKS; k++)
@@ -235,12 +221,10 @@ static void mark_stopped(struct rg_inst *i)
 
 static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
 	if (!s->local->op.txn)
 		return;
-	m.kind = RG_M_RESULT;
-	m.svc = s->name;
 	m.txn = s->local->op.txn;
 	m.code = code;
 	m.why = (char *)why;
@@ -297,7 +281,6 @@ static void stop_next_tree(struct rg *rg, struct rg_svc *s)
 	rg_plan_free(&down);
 	rg_plan_free(&up);
 	rg_plan_free(&l->op.plan);
-	l->op.plan = (struct rg_plan){ 0 };
 	l->op.at = 0;
 	rg_tree_advance(rg, s);
 	l->resumed = false;
@@ -305,8 +288,6 @@ static void stop_next_tree(struct rg *rg, struct rg_svc *s)
 	l->change = RG_CHANGE_NONE;
 	if (differs)
 		rg_plan_stop(&l->op.plan, l->tree);
-	if (l->op.plan.error)
-		rg->error = l->op.plan.error;
 }
 
 /* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
@@ -325,7 +306,8 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 		if (op->kind == RG_OP_STOP && op->at >= op->plan.n && !op->failed && l->tree && l->next &&
 			(rg->cluster.maintenance || l->next_may_run || l->resumed))
 			stop_next_tree(rg, s);
-		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
+		rg->error = op->plan.error ? op->plan.error : rg->error;
+		if (rg->error || op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
 			break;
 		st = &op->plan.steps[op->at];
 		if (st->action >= 0 && !agent_is_idle(rg, st)) {
@@ -333,7 +315,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 			return;
 		}
 		if (st->kind == RG_STEP_START)
-			mark_started(rg, st->inst);
+			rg_mark_started(rg, st->inst);
 		else if (st->kind == RG_STEP_STOP)
 			mark_stopped(st->inst);
 		op->at++;
@@ -359,11 +341,9 @@ void rg_op_abort(struct rg *rg, struct rg_svc *s)
 /* Said at once: others may get ready before us, and would start it. */
 static void say_leftover(struct rg *rg, struct rg_svc *s)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_INITED, s);
 	char *failed[] = { s->name };
 
-	m.kind = RG_M_INITED;
-	m.svc = s->name;
 	m.failed = failed;
 	m.n_failed = 1;
 	rg_send(rg, &m);
@@ -399,41 +379,6 @@ static bool is_partial(struct rg_local *l)
 		if (i->state == RG_I_DISABLED)
 			return true;
 	return false;
-}
-
-/* 7: it does not run. With any other failure nobody knows, and it is stopped as everything is. */
-static void end_find(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_local *l = s->local;
-
-	rg->inits--;
-	if (l->op.failed || l->op.abort) {
-		l->looked_in_vain = true;
-		return;
-	}
-	l->inited = true;
-	if (l->found)
-		clu_out_note(rg->out, CLU_NOTICE, "rg.found", s->name, "", "running", "it runs here already, and is looked after from now on",
-			NULL);
-}
-
-static void end_look(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_local *l = s->local;
-	bool runs = !l->op.abort && !l->op.failed && !*l->op.why;
-
-	if (l->op.survey) {
-		l->surveyed = l->op.abort ? 0 : l->op.survey;
-		l->runs_whole = runs;
-		l->in_doubt = !runs && l->op.found && s->owner == rg->self;
-		if (!runs && s->owner == rg->self && *l->op.why)
-			clu_out_note(rg->out, CLU_WARNING, "rg.maintenance", s->name, "", "does not run whole", l->op.why, NULL);
-		return;
-	}
-	l->look = false;
-	l->inited = l->inherited = runs;
-	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, "", runs ? "runs on" : "does not run",
-		runs ? "it is frozen, and was left running" : l->op.why, NULL);
 }
 
 static void end_delta(struct rg *rg, struct rg_svc *s)
@@ -495,7 +440,7 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 			end_subtree(rg, s);
 		break;
 	case RG_OP_LOOK:
-		end_look(rg, s);
+		rg_look_end(rg, s);
 		break;
 	case RG_OP_MIGRATE:
 		if (result)
@@ -507,12 +452,6 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 		break;
 	case RG_OP_VALIDATE:
 		rg_change_validated(rg, s);
-		break;
-	case RG_OP_FIND:
-		end_find(rg, s);
-		break;
-	case RG_OP_SEARCH:
-		rg_search_end(rg, s);
 		break;
 	case RG_OP_CONVALESCE:
 		if (result)
@@ -534,15 +473,13 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 }
 
 /* An agent can fail after the handover, so a check says whether the guest has left. false: none follows. */
-static bool check_source(struct rg *rg, struct rg_op *op, struct rg_inst *i)
+static bool check_source(struct rg_op *op, struct rg_inst *i)
 {
 	const char *action = rg_check_action(i);
 
 	if (rg_inst_action(i, action) < 0)
 		return false;
 	rg_plan_add(&op->plan, i, RG_STEP_CHECK, action);
-	if (op->plan.error)
-		rg->error = op->plan.error;
 	return true;
 }
 
@@ -552,19 +489,6 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 	struct rg_inst *i = st->inst;
 	bool not_installed = st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED && i->state == RG_I_STOPPED;
 
-	if (op->kind == RG_OP_LOOK) {
-		describe(op, st, e);
-		/* In a survey the owner checks all resources. */
-		op->failed = !op->survey || !s->local->active;
-		op->found = op->found || e->timed_out;
-		op->at++;
-		return;
-	}
-	if (op->kind == RG_OP_FIND) {
-		op->failed = e->exit_code != RG_NOT_RUNNING;
-		op->at++;
-		return;
-	}
 	s->local->never_started |= st->kind == RG_STEP_START;
 	if (op->abort && st->kind != RG_STEP_STOP) {
 		i->state = RG_I_FAILED;
@@ -592,7 +516,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	op->at++;
-	if (st->kind == RG_STEP_MIGRATE && check_source(rg, op, i))
+	if (st->kind == RG_STEP_MIGRATE && check_source(op, i))
 		return;
 	/* A non-critical part that does not stop does not fail the service. */
 	if (op->kind == RG_OP_SUBTREE && i->state == RG_I_DISABLED)
@@ -608,28 +532,16 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 
 	rg_copy_step_done(rg, s, st, e->tail);
 	st->inst->death_logged = false;
-	op->found = op->found || op->kind == RG_OP_LOOK;
-	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
-		mark_started(rg, st->inst);
+	op->found = op->found || st->kind == RG_STEP_CHECK;
+	if (st->kind == RG_STEP_START || op->look == RG_LOOK_NEW_GUEST)
+		rg_mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)
 		mark_stopped(st->inst);
 	if (st->kind != RG_STEP_STOP)
 		rg_watch(rg, s, st->inst, e->tail);
-	if (op->kind == RG_OP_FIND)
-		s->local->found = s->local->active = true;
 	if (st->kind == RG_STEP_RECOVER) {
 		op->recovering = false;
 		op->why[0] = '\0';
-	}
-	op->at++;
-}
-
-static void search_step_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
-{
-	op->found = op->found || (e->exit_code == 0 && st->kind == RG_STEP_CHECK);
-	if (e->exit_code && e->exit_code != RG_NOT_RUNNING && e->exit_code != RG_NOT_INSTALLED) {
-		describe(op, st, e);
-		op->failed = true;
 	}
 	op->at++;
 }
@@ -674,18 +586,18 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 		rg_op_run(rg, s);
 		return;
 	}
-	if (st.kind == RG_STEP_CHECK && !op->abort && op->kind != RG_OP_SEARCH) {
+	if (st.kind == RG_STEP_CHECK && !op->abort && op->look != RG_LOOK_SEARCH) {
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */
 		if (st.inst->suspected)
 			rg_check_at(s->local, st.inst, rg->now_ms);
 	}
-	if (op->kind == RG_OP_SEARCH)
-		search_step_ended(op, &st, e);
-	else if (op->kind == RG_OP_VALIDATE)
+	if (op->kind == RG_OP_VALIDATE)
 		validation_ended(op, &st, e);
 	else if (e->exit_code == 0)
 		step_done(rg, s, &st, e);
+	else if (op->kind == RG_OP_LOOK)
+		rg_look_step_failed(s, &st, e);
 	else
 		step_failed(rg, s, &st, e);
 	rg_op_run(rg, s);

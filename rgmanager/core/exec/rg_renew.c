@@ -5,10 +5,10 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "rg_exec_priv.h"
+#include "rg_v7.h"
 
 #define LOOK_AGAIN_MS 10000u
 
@@ -183,34 +183,24 @@ uint64_t rg_look_deadline(const struct rg *rg)
 
 void rg_say_lacks(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	Hawser__RgLack *items, **list;
+	Hawser__RgMessage m;
+	struct clu_buf list = CLU_BUF_INIT;
 
 	if (!rg->lacks_due || !rg->admitted)
 		return;
-	items = calloc(rg->cluster.n_svcs + 1, sizeof(*items));
-	list = calloc(rg->cluster.n_svcs + 1, sizeof(*list));
-	if (items && list) {
-		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-			struct rg_local *l = rg->cluster.svcs[i]->local;
+	rg->lacks_due = false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_lack lack;
 
-			if (rg->cluster.svcs[i]->gone || !strcmp(l->lack, clu_buf_text(&l->lack_said)))
-				continue;
-			rg_text_set(rg, &l->lack_said, l->lack);
-			list[m.n_lacks] = &items[m.n_lacks];
-			hawser__rg_lack__init(list[m.n_lacks]);
-			list[m.n_lacks]->svc = rg->cluster.svcs[i]->name;
-			list[m.n_lacks]->optional = l->lack_optional;
-			list[m.n_lacks++]->why = l->lack;
-		}
-		m.kind = RG_M_LACKS;
-		m.lacks = list;
-		if (m.n_lacks)
-			rg_send(rg, &m);
-		rg->lacks_due = false;
-	} else {
-		rg->error = -ENOMEM;
+		if (s->gone || !strcmp(s->local->lack, clu_buf_text(&s->local->lack_said)))
+			continue;
+		rg_text_set(rg, &s->local->lack_said, s->local->lack);
+		lack = (struct rg_lack){ .optional = s->local->lack_optional };
+		memcpy(lack.why, s->local->lack, sizeof(lack.why));
+		rg_lack_pack(s, &lack, CLU_PB_FIELD(rg_message, lacks), &list);
 	}
-	free(items);
-	free(list);
+	m = rg_message(RG_M_LACKS, NULL);
+	if (list.len || list.error)
+		rg_send_with(rg, &m, &list);
 }

@@ -13,14 +13,10 @@
  */
 static bool holds(const struct rg_svc *s, const struct rg_inst *i)
 {
-	const struct rg_op *op = &s->local->op;
+	const struct rg_step *st = rg_running_step(&s->local->op);
 
-	if (op->kind && op->child && op->at < op->plan.n && op->plan.steps[op->at].inst == i) {
-		if (op->plan.steps[op->at].kind == RG_STEP_STOP)
-			return false;
-		if (op->plan.steps[op->at].kind == RG_STEP_START)
-			return true;
-	}
+	if (st && st->inst == i && (st->kind == RG_STEP_START || st->kind == RG_STEP_STOP))
+		return st->kind == RG_STEP_START;
 	return i->state == RG_I_STARTED || i->state == RG_I_FAILED;
 }
 

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This node's part of maintenance mode (rg_maintenance.c): it keeps what it owns, and at the end checks every service once. */
-#include <errno.h>
-#include <stdlib.h>
-
 #include "rg_exec_priv.h"
 
 static void keep(struct rg_local *l)
@@ -120,8 +117,8 @@ static void check(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
-	rg_look_plan(rg, s);
-	l->op.survey = rg->cluster.survey;
+	rg_op_begin(rg, s, RG_OP_LOOK, rg->cluster.survey);
+	rg_look_plan(rg, s, RG_LOOK_SURVEY);
 	/* Without a check, or without an agent, only the node that has started it can know that it runs. */
 	l->op.failed = !is_started_here(l) && (!l->op.plan.n || *l->lack);
 	rg_op_run(rg, s);
@@ -138,26 +135,19 @@ static bool stops_removed(const struct rg_cluster *c)
 
 static void report(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_SURVEY, NULL);
+	struct clu_buf lists = CLU_BUF_INIT;
 
-	m.inherits = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.inherits));
-	if (!m.inherits) {
-		rg->error = -ENOMEM;
-		return;
-	}
-	m.failed = m.inherits + rg->cluster.n_svcs;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (!s->gone && s->local->runs_whole)
-			m.inherits[m.n_inherits++] = s->name;
+			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, inherits), s->name);
 		else if (!s->gone && s->local->in_doubt)
-			m.failed[m.n_failed++] = s->name;
+			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, failed), s->name);
 	}
-	m.kind = RG_M_SURVEY;
 	m.number = rg->survey_sent = rg->cluster.survey;
-	rg_send(rg, &m);
-	free(m.inherits);
+	rg_send_with(rg, &m, &lists);
 }
 
 void rg_survey_act(struct rg *rg)

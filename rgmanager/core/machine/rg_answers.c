@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 /* ---- rounds ---- */
 
@@ -20,6 +21,12 @@ void rg_plan_answers(struct rg *rg, struct rg_svc *s)
 {
 	s->planned = rg_round_laggard(&rg->cluster, UINT64_MAX) != NULL;
 	s->round = 0;
+}
+
+void rg_hand_back(struct rg *rg, struct rg_svc *s)
+{
+	rg_v7_hand_back(&rg->cluster, s);
+	rg_plan_answers(rg, s);
 }
 
 bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s)
@@ -32,14 +39,6 @@ bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s)
 		return false;
 	}
 	s->planned = false;
-	return true;
-}
-
-bool rg_all_answer(const struct rg_cluster *c)
-{
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (c->nodes[i].present && !c->nodes[i].answers)
-			return false;
 	return true;
 }
 
@@ -109,12 +108,9 @@ void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 		rg->error = -ENOMEM;
 }
 
-/* Packed lists can be joined by appending them. */
 void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret)
 {
-	Hawser__RgObstacle one = HAWSER__RG_OBSTACLE__INIT, *list = &one;
-	Hawser__RgObstacles all = HAWSER__RG_OBSTACLES__INIT;
-	void *room;
+	Hawser__RgObstacle one = HAWSER__RG_OBSTACLE__INIT;
 
 	one.svc = (char *)s->name;
 	one.nodeid = o->nodeid;
@@ -122,11 +118,7 @@ void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struc
 	one.ability = o->ability;
 	one.shortfall = o->shortfall;
 	one.why = (char *)o->why;
-	all.list = &list;
-	all.n_list = 1;
-	room = clu_buf_grow(ret, hawser__rg_obstacles__get_packed_size(&all));
-	if (room)
-		hawser__rg_obstacles__pack(&all, room);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_obstacles, list), &one.base, NULL);
 }
 
 int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret)

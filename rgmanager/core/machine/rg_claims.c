@@ -4,7 +4,6 @@
  * stop (rg_claims_report.c), when that node is fenced, or by an operator's force.
  */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "rg_machine_priv.h"
@@ -112,19 +111,16 @@ void rg_claims_forget(struct rg *rg)
 	rg->claims_under_way = false;
 }
 
-Hawser__RgClaim **rg_claims_pack(const struct rg_entries *claims)
+void rg_entry_pack(const struct rg_entry *e, const ProtobufCFieldDescriptor *field, struct clu_buf *ret)
 {
-	Hawser__RgClaim **list = malloc((claims->n + 1) * (sizeof(*list) + sizeof(**list)));
+	Hawser__RgClaim o = HAWSER__RG_CLAIM__INIT;
 
-	for (unsigned i = 0; list && i < claims->n; i++) {
-		list[i] = (Hawser__RgClaim *)(list + claims->n) + i;
-		hawser__rg_claim__init(list[i]);
-		list[i]->name = claims->list[i].identity;
-		list[i]->svc = claims->list[i].svc;
-		list[i]->nodeid = claims->list[i].nodeid;
-		list[i]->since = claims->list[i].since;
-	}
-	return list;
+	o.name = (char *)e->identity;
+	o.svc = (char *)e->svc;
+	o.nodeid = e->nodeid;
+	o.certainty = e->certainty;
+	o.since = e->since;
+	clu_pb_add(ret, field, &o.base, NULL);
 }
 
 void rg_claims_load(struct rg *rg, const Hawser__RgSnapshot *snap)

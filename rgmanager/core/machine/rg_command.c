@@ -112,7 +112,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_route_aim(s, target);
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
-	rg_search_disks(rg, s);
+	rg_hand_back(rg, s);
 	rg_svc_arm(s, true);
 }
 
@@ -263,7 +263,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		hold(rg, s, from, m);
 		rg_route_clear(s);
 		rg_route_aim(s, target);
-		rg_search_disks(rg, s);
+		rg_hand_back(rg, s);
 		rg_svc_arm(s, true);
 		return;
 	}
@@ -333,7 +333,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		rg_svc_set_frozen(s, true);
 	else
 		rg_svc_unfreeze(s);
-	rg_search_disks(rg, s);
+	rg_hand_back(rg, s);
 	rg_decide(rg, s, &s->decision.frozen, freeze, m);
 	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, freeze ? "" : "frozen", freeze ? "frozen" : "",
 		"asked for by an operator", NULL);
@@ -398,46 +398,25 @@ static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const 
 
 static void op_service(struct rg *rg, struct rg_svc *s, enum rg_verb verb, uint32_t from, const Hawser__RgMessage *m)
 {
-	switch (verb) {
-	case RG_V_ENABLE:
-		op_enable(rg, s, from, m);
-		break;
-	case RG_V_DISABLE:
-	case RG_V_STOP:
-		op_stop(rg, s, from, m);
-		break;
-	case RG_V_RELOCATE:
-		op_relocate(rg, s, from, m);
-		break;
-	case RG_V_RESTART:
-		op_restart(rg, s, from, m);
-		break;
-	case RG_V_MIGRATE:
-		op_migrate(rg, s, from, m);
-		break;
-	case RG_V_FREEZE:
-	case RG_V_UNFREEZE:
-		op_freeze(rg, s, from, m);
-		break;
-	case RG_V_FAILBACK:
-		op_failback(rg, s, from, m);
-		break;
-	case RG_V_CONVALESCE:
-		op_convalesce(rg, s, from, m);
-		break;
-	case RG_V_ACCEPT_LOSS:
-		op_accept_loss(rg, s, from, m);
-		break;
-	case RG_V_DROP_STANDBYS:
-	case RG_V_NONE:
-	case RG_V_LOCK:
-	case RG_V_UNLOCK:
-	case RG_V_DRAIN:
-	case RG_V_UNDRAIN:
-	case RG_NVERBS:
+	static void (*const ops[RG_NVERBS])(struct rg *, struct rg_svc *, uint32_t, const Hawser__RgMessage *) = {
+		[RG_V_ENABLE] = op_enable,
+		[RG_V_DISABLE] = op_stop,
+		[RG_V_STOP] = op_stop,
+		[RG_V_RELOCATE] = op_relocate,
+		[RG_V_RESTART] = op_restart,
+		[RG_V_MIGRATE] = op_migrate,
+		[RG_V_FREEZE] = op_freeze,
+		[RG_V_UNFREEZE] = op_freeze,
+		[RG_V_FAILBACK] = op_failback,
+		[RG_V_CONVALESCE] = op_convalesce,
+		[RG_V_ACCEPT_LOSS] = op_accept_loss,
+	};
+
+	if (ops[verb]) {
+		ops[verb](rg, s, from, m);
+	} else {
 		rg->stats.ignored++;
 		done(rg, from, m, RG_EINVAL, 0, "no such operation");
-		break;
 	}
 }
 

@@ -142,8 +142,7 @@ static void put(const struct rg_decided *d, Hawser__RgDecided *room, Hawser__RgD
 
 static void pack(const char *name, const struct rg_decision *d, struct clu_buf *ret)
 {
-	Hawser__RgDecision one = HAWSER__RG_DECISION__INIT, *list = &one;
-	Hawser__RgDecisions all = HAWSER__RG_DECISIONS__INIT;
+	Hawser__RgDecision one = HAWSER__RG_DECISION__INIT;
 	Hawser__RgDecided disabled, frozen;
 
 	if (!d->stamp)
@@ -154,9 +153,7 @@ static void pack(const char *name, const struct rg_decision *d, struct clu_buf *
 	one.frozen_stamp = d->frozen.stamp;
 	put(&d->disabled, &disabled, &one.disabled);
 	put(&d->frozen, &frozen, &one.frozen);
-	all.list = &list;
-	all.n_list = 1;
-	rg_pack(&all.base, ret);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_decisions, list), &one.base, NULL);
 }
 
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret)

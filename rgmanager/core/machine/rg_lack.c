@@ -14,8 +14,6 @@
 
 #include "rg_machine_priv.h"
 
-#define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
-
 /* An empty reason removes the node's entry. Returns the entry, NULL when there is none. */
 static struct rg_lack *entry_set(struct rg *rg, struct rg_lack **list, unsigned *n, uint32_t nodeid, const char *why)
 {
@@ -53,39 +51,15 @@ void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, ui
 		e->optional = lack->optional;
 }
 
-bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret)
+void rg_lack_pack(const struct rg_svc *s, const struct rg_lack *e, const ProtobufCFieldDescriptor *field, struct clu_buf *ret)
 {
-	unsigned room = 0;
+	Hawser__RgLack o = HAWSER__RG_LACK__INIT;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		room += start_failures ? rg->cluster.svcs[i]->n_start_failures : rg->cluster.svcs[i]->n_lacks;
-	if (start_failures && room > MAX_SAVED_FAILURES)
-		room = MAX_SAVED_FAILURES;
-	*ret = (struct rg_lack_list){ .items = calloc(room + 1, sizeof(*ret->items)) };
-	ret->list = calloc(room + 1, sizeof(*ret->list));
-	if (!ret->items || !ret->list) {
-		free(ret->items);
-		free(ret->list);
-		*ret = (struct rg_lack_list){ 0 };
-		return false;
-	}
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-		struct rg_lack *from = start_failures ? s->start_failures : s->lacks;
-		unsigned n = start_failures ? s->n_start_failures : s->n_lacks;
-
-		for (unsigned k = 0; k < n && ret->n < room && !rg_svc_is_over(s); k++) {
-			Hawser__RgLack *o = ret->list[ret->n] = &ret->items[ret->n];
-
-			hawser__rg_lack__init(o);
-			o->svc = s->name;
-			o->nodeid = from[k].nodeid;
-			o->why = from[k].why;
-			o->optional = from[k].optional;
-			ret->n++;
-		}
-	}
-	return true;
+	o.svc = (char *)s->name;
+	o.nodeid = e->nodeid;
+	o.why = (char *)e->why;
+	o.optional = e->optional;
+	clu_pb_add(ret, field, &o.base, NULL);
 }
 
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)

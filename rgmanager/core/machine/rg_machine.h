@@ -17,7 +17,7 @@ void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struc
 bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* false: the sender is no member */
 
 /* rg_claims.c */
-Hawser__RgClaim **rg_claims_pack(const struct rg_entries *claims); /* one block for free(), which points into them; or NULL */
+void rg_entry_pack(const struct rg_entry *e, const ProtobufCFieldDescriptor *field, struct clu_buf *ret);
 
 /* rg_decision.c */
 bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret); /* true: an operator gave a reason */
@@ -27,6 +27,9 @@ int rg_decisions_pack_pools(const struct rg *rg, struct clu_buf *ret); /* behind
 /* rg_eval.c */
 void rg_evaluate(struct rg *rg);
 
+/* rg_lack.c */
+void rg_lack_pack(const struct rg_svc *s, const struct rg_lack *e, const ProtobufCFieldDescriptor *field, struct clu_buf *ret);
+
 /* rg_msg.c */
 int rg_snapshot(const void *core, struct clu_buf *ret);
 int rg_load(struct rg *rg, const void *data, size_t len);
@@ -34,7 +37,6 @@ int rg_load(struct rg *rg, const void *data, size_t len);
 /* rg_noted.c */
 bool rg_left_by(const struct rg *rg, uint32_t nodeid); /* would others have to write down something of this node? */
 uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid); /* of those services, in any order; 0: none */
-bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest); /* as that node has told fenced */
 bool rg_all_told(const struct rg *rg);
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 /* It is left there, or it was removed from cluster.conf after its stop had failed there. */

@@ -10,15 +10,10 @@
 #define RG_WHY_CLAIMED "a resource of it may still be active as a part of another service; clusvcadm --why names it"
 #define RG_WHY_MAINTENANCE "the cluster is in maintenance mode; clustat tells how that ends"
 
-struct rg_lack_list {
-	Hawser__RgLack *items, **list;
-	unsigned n;
-};
-
 /* rg_answers.c */
 void rg_plan_answers(struct rg *rg, struct rg_svc *s); /* its next start is a planned one */
+void rg_hand_back(struct rg *rg, struct rg_svc *s); /* the same, after a time in which an operator may have worked on it */
 bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s); /* false: a round is open, and its end brings an evaluation */
-bool rg_all_answer(const struct rg_cluster *c);
 void rg_answers_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 void rg_answers_void(struct rg *rg, struct rg_node *n); /* it has left */
 void rg_answers_view(struct rg *rg);
@@ -75,8 +70,6 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
 void rg_svc_next(struct rg *rg, struct rg_svc *s);
 
 /* rg_lack.c */
-/* Missing agents, or failed starts. Free both arrays; false when out of memory. */
-bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret);
 void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid);
 void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* "": it did not */
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
@@ -114,7 +107,6 @@ void rg_count_quorum(struct rg *rg);
 void rg_rename_services(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 
 /* rg_search.c */
-void rg_search_disks(struct rg *rg, struct rg_svc *s); /* before its next start: an operator hands the service back */
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid); /* true: the start waits for a search */
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
 void rg_search_advance(struct rg *rg, struct rg_svc *s);

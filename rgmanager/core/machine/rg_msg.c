@@ -2,198 +2,121 @@
 /* The replicated state as bytes, for members that join. */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "rg_arena.h"
+#include "clu_arena.h"
 #include "rg_machine_priv.h"
 #include "rg_v7.h"
 
-static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
+#define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
+
+/* What has the same name and meaning in the state and in a snapshot. */
+#define CLUSTER_FIELDS(F) F(view_no), F(quorate), F(locked), F(drains), F(go), F(searches), F(survey), F(round)
+#define NODE_FIELDS(F)                                                                                                        \
+	F(nodeid), F(present), F(ready), F(leaving), F(quorum), F(confirmed), F(lost), F(lost_how), F(lost_us), F(told),      \
+		F(fenced_here), F(left_behind), F(fence_seq), F(drained), F(failing), F(wavering), F(surveyed), F(known_off), \
+		F(answers), F(checked), F(round)
+#define SERVICE_FIELDS(F)                                                                                                  \
+	F(state), F(owner), F(last_owner), F(restarts), F(transition_us), F(flags), F(txn), F(want), F(target), F(moving), \
+		F(req_node), F(req_ticket), F(req_verb), F(armed), F(was_unmanaged), F(disk_since), F(gone), F(noted),     \
+		F(search), F(ran_complete), F(in_doubt), F(failures), F(paused), F(fence_at), F(fence_due), F(planned),    \
+		F(round), F(keeps_node)
+#define SERVICE_SETS(F) F(tried), F(init_wait), F(late), F(search_wait), F(found_at)
+
+#define SAVE_SET(name) dst->name = (uint32_t *)src->name.id, dst->n_##name = src->name.n
+#define LOAD_SET(name) ids_load(&dst->name, src->name, src->n_##name)
+
+/* ---- saving ---- */
+
+static void node_save(const struct rg_node *src, struct clu_buf *ret)
 {
-	hawser__rg_node_state__init(o);
-	o->nodeid = n->nodeid;
-	o->present = n->present;
-	o->ready = n->ready;
-	o->leaving = n->leaving;
-	o->quorum = n->quorum;
-	o->confirmed = n->confirmed;
-	o->lost = n->lost;
-	o->lost_how = n->lost_how;
-	o->lost_us = n->lost_us;
-	o->fenced_here = n->fenced_here;
-	o->left_behind = n->left_behind;
-	o->told = n->told;
-	o->fence_seq = n->fence_seq;
-	o->drained = n->drained;
-	o->failing = n->failing;
-	o->wavering = n->wavering;
-	o->surveyed = n->surveyed;
-	o->known_off = n->known_off;
-	o->answers = n->answers;
-	o->checked = n->checked;
-	o->round = n->round;
+	Hawser__RgNodeState node = HAWSER__RG_NODE_STATE__INIT, *dst = &node;
+
+	NODE_FIELDS(RG_COPY_FIELD);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_snapshot, nodes), &dst->base, NULL);
 }
 
-/* Returns the number of names. They are taken from *room. */
-static size_t needs_save(const struct rg_svc *s, enum rg_need first, char ***room)
+/* ret: an RgServiceState. */
+static void needs_save(const struct rg_svc *s, enum rg_need first, const ProtobufCFieldDescriptor *field, struct clu_buf *ret)
 {
-	size_t n = 0;
-
-	for (; n < CLU_MAX_RELATED && *s->needed[first + n]; n++)
-		*(*room)++ = (char *)s->needed[first + n];
-	return n;
+	for (size_t n = 0; n < CLU_MAX_RELATED && *s->needed[first + n]; n++)
+		clu_pb_add_text(ret, field, s->needed[first + n]);
 }
 
-static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **room)
+static void svc_save(const struct rg *rg, const struct rg_svc *src, struct rg_told_moves *moves, struct clu_buf *ret)
 {
-	hawser__rg_service_state__init(o);
-	o->name = (char *)s->name;
-	o->state = s->state;
-	o->owner = s->owner;
-	o->last_owner = s->last_owner;
-	o->restarts = s->restarts;
-	o->transition_us = s->transition_us;
-	o->flags = s->flags;
-	o->txn = s->txn;
-	o->want = s->want;
-	o->target = s->target;
-	o->home = rg_wire_home(s);
-	o->moving = s->moving;
-	o->tried = (uint32_t *)s->tried.id;
-	o->n_tried = s->tried.n;
-	o->req_node = s->req_node;
-	o->req_ticket = s->req_ticket;
-	o->req_verb = s->req_verb;
-	o->asked = s->req_asked;
-	o->why = (char *)s->why;
-	o->armed = s->armed;
-	o->was_unmanaged = s->was_unmanaged;
-	o->disk_since = s->disk_since;
-	o->gone = s->gone;
-	o->init_wait = (uint32_t *)s->init_wait.id;
-	o->n_init_wait = s->init_wait.n;
-	o->late = (uint32_t *)s->late.id;
-	o->n_late = s->late.n;
-	o->noted = s->noted;
-	o->search = s->search;
-	o->search_wait = (uint32_t *)s->search_wait.id;
-	o->n_search_wait = s->search_wait.n;
-	o->ran_complete = s->ran_complete;
-	o->found_at = (uint32_t *)s->found_at.id;
-	o->n_found_at = s->found_at.n;
-	o->in_doubt = s->in_doubt;
-	o->needed_depend = room;
-	o->n_needed_depend = needs_save(s, RG_NEED_DEPEND, &room);
-	o->needed_with = room;
-	o->n_needed_with = needs_save(s, RG_NEED_WITH, &room);
-	o->failures = s->failures;
-	o->paused = s->paused;
-	o->fence_at = s->fence_at;
-	o->fence_due = s->fence_due;
-	o->planned = s->planned;
-	o->round = s->round;
-	o->keeps_node = s->keeps_node;
-}
-
-static void holdings_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room,
-	Hawser__RgServiceState *o)
-{
-	rg_v7_ledger_save(c, s, room, o);
-	o->holding_nodes = (uint32_t *)s->holdings.nodeid;
-	o->holding_certainties = (uint32_t *)s->holdings.certainty;
-	o->n_holding_nodes = o->n_holding_certainties = rg_has(c, RG_F_LEDGER) ? s->holdings.n : 0;
-}
-
-/* What the packed form of one service points to. */
-struct svc_room {
-	Hawser__RgUptime uptime;
-	char *needs[RG_NNEEDS];
+	Hawser__RgServiceState service = HAWSER__RG_SERVICE_STATE__INIT, *dst = &service;
+	struct clu_buf lists = CLU_BUF_INIT;
 	struct rg_v7_places places;
-};
+
+	SERVICE_FIELDS(RG_COPY_FIELD);
+	SERVICE_SETS(SAVE_SET);
+	dst->name = (char *)src->name;
+	dst->why = (char *)src->why;
+	dst->home = rg_wire_home(src);
+	dst->asked = src->req_asked;
+	dst->holding_nodes = (uint32_t *)src->holdings.nodeid;
+	dst->holding_certainties = (uint32_t *)src->holdings.certainty;
+	dst->n_holding_nodes = dst->n_holding_certainties = rg_has(&rg->cluster, RG_F_LEDGER) ? src->holdings.n : 0;
+	rg_v7_ledger_save(&rg->cluster, src, &places, dst);
+	needs_save(src, RG_NEED_DEPEND, CLU_PB_FIELD(rg_service_state, needed_depend), &lists);
+	needs_save(src, RG_NEED_WITH, CLU_PB_FIELD(rg_service_state, needed_with), &lists);
+	rg_record_pack(rg, src, moves, &lists);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_snapshot, services), &dst->base, &lists);
+}
+
+static void svcs_save(const struct rg *rg, struct clu_buf *ret)
+{
+	struct rg_told_moves moves = rg_moves_to_tell(rg);
+	unsigned failures = 0;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
+		if (rg_svc_is_over(s))
+			continue;
+		svc_save(rg, s, &moves, ret);
+		for (unsigned k = 0; k < s->n_lacks; k++)
+			rg_lack_pack(s, &s->lacks[k], CLU_PB_FIELD(rg_snapshot, lacks), ret);
+		for (unsigned k = 0; k < s->n_start_failures && failures++ < MAX_SAVED_FAILURES; k++)
+			rg_lack_pack(s, &s->start_failures[k], CLU_PB_FIELD(rg_snapshot, start_failures), ret);
+	}
+	rg_v7_end_services(&rg->cluster, ret);
+}
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
 {
 	const struct rg *rg = core;
-	Hawser__RgSnapshot snap = HAWSER__RG_SNAPSHOT__INIT;
-	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
-	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
-	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
-	struct svc_room *rooms = malloc((rg->cluster.n_svcs + 1) * sizeof(*rooms));
-	struct rg_lack_list lacks = { 0 }, failures = { 0 };
-	struct rg_told_moves moves = { 0 };
+	const struct rg_cluster *src = &rg->cluster;
+	Hawser__RgSnapshot snap = HAWSER__RG_SNAPSHOT__INIT, *dst = &snap;
 	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT, obstacles = CLU_BUF_INIT;
-	void *room = NULL;
+	bool whole = rg_decisions_pack(rg, &decisions) == 0 && rg_syncs_save(src, &syncs) == 0 &&
+		     rg_obstacles_save(src, &obstacles) == 0;
 
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
-		node_save(&rg->cluster.nodes[i], &nodes[i]);
-		node_list[i] = &nodes[i];
-	}
-	snap.n_nodes = rg->cluster.n_nodes;
-	snap.nodes = node_list;
-	snap.n_claims = rg->cluster.claims.n;
-	snap.claims = rg_claims_pack(&rg->cluster.claims);
-	if (svcs && svc_list && rooms && snap.claims && rg_lacks_save(rg, false, &lacks) &&
-		rg_syncs_save(&rg->cluster, &syncs) == 0 && rg_obstacles_save(&rg->cluster, &obstacles) == 0 &&
-		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
-		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
-			if (rg_svc_is_over(rg->cluster.svcs[i]))
-				continue;
-			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services], rooms[i].needs);
-			holdings_save(&rg->cluster, rg->cluster.svcs[i], &rooms[i].places, &svcs[snap.n_services]);
-			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
-			rg_record_uptime(rg, rg->cluster.svcs[i], &rooms[i].uptime);
-			svcs[snap.n_services].uptime = &rooms[i].uptime;
-			svc_list[snap.n_services] = &svcs[snap.n_services];
-			snap.n_services++;
-		}
-		/* COMPAT: version 7 expects a last service without a name. */
-		if (rg->cluster.required_version) {
-			svc_list[snap.n_services] = &svcs[snap.n_services];
-			hawser__rg_service_state__init(svc_list[snap.n_services++]);
-		}
-		snap.required_version = rg->cluster.required_version;
-		snap.services = svc_list;
-		snap.version = rg->cluster.version;
-		if (rg->cluster.rm)
-			snap.document.data = (uint8_t *)clu_conf_bytes(rg->cluster.rm->conf, &snap.document.len);
-		snap.view_no = rg->cluster.view_no;
-		snap.quorate = rg->cluster.quorate;
-		snap.locked = rg->cluster.locked;
-		snap.drains = rg->cluster.drains;
-		snap.go = rg->cluster.go;
-		snap.searches = rg->cluster.searches;
-		snap.maintenance = rg->cluster.maintenance;
-		snap.survey = rg->cluster.survey;
-		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
-		snap.syncs = (ProtobufCBinaryData){ syncs.len, (uint8_t *)syncs.data };
-		snap.obstacles = (ProtobufCBinaryData){ obstacles.len, (uint8_t *)obstacles.data };
-		snap.round = rg->cluster.round;
-		rg_proto_save(rg, &snap);
-		snap.n_lacks = lacks.n;
-		snap.lacks = lacks.list;
-		snap.n_start_failures = failures.n;
-		snap.start_failures = failures.list;
-		room = clu_buf_grow(ret, hawser__rg_snapshot__get_packed_size(&snap));
-	}
-	if (room)
-		hawser__rg_snapshot__pack(&snap, room);
-	free(snap.claims);
-	free(lacks.items);
-	free(lacks.list);
-	free(failures.items);
-	free(failures.list);
-	free(moves.items);
-	free(moves.list);
+	CLUSTER_FIELDS(RG_COPY_FIELD);
+	snap.protocol = src->group_version;
+	snap.required_version = src->required_version;
+	snap.maintenance = src->maintenance;
+	snap.version = src->version;
+	if (src->rm)
+		snap.document.data = (uint8_t *)clu_conf_bytes(src->rm->conf, &snap.document.len);
+	snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
+	snap.syncs = (ProtobufCBinaryData){ syncs.len, (uint8_t *)syncs.data };
+	snap.obstacles = (ProtobufCBinaryData){ obstacles.len, (uint8_t *)obstacles.data };
+	clu_pb_pack(ret, &snap.base);
+	for (unsigned i = 0; i < src->n_nodes; i++)
+		node_save(&src->nodes[i], ret);
+	svcs_save(rg, ret);
+	for (unsigned i = 0; i < src->claims.n; i++)
+		rg_entry_pack(&src->claims.list[i], CLU_PB_FIELD(rg_snapshot, claims), ret);
 	clu_buf_free(&decisions);
 	clu_buf_free(&syncs);
 	clu_buf_free(&obstacles);
-	free(rooms);
-	free(svcs);
-	free(svc_list);
-	return room ? 0 : -ENOMEM;
+	return whole ? ret->error : -ENOMEM;
 }
+
+/* ---- loading ---- */
 
 static void ids_load(struct rg_ids *ids, const uint32_t *from, size_t n)
 {
@@ -211,89 +134,71 @@ static void needs_load(struct rg_svc *s, enum rg_need first, char *const *names,
 			*s->needed[first + i] = '\0';
 }
 
-static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
+static void nodes_load(struct rg *rg, const Hawser__RgSnapshot *snap)
 {
-	*n = (struct rg_node){
-		.nodeid = o->nodeid,
-		.present = o->present,
-		.ready = o->ready,
-		.leaving = o->leaving,
-		.quorum = o->quorum,
-		.confirmed = o->confirmed,
-		.lost = o->lost,
-		.lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
-		.lost_us = o->lost_us,
-		.fenced_here = o->fenced_here,
-		.fence_seq = o->fence_seq,
-		.left_behind = o->left_behind,
-		.told = o->told,
-		.drained = o->drained,
-		.failing = o->failing,
-		.surveyed = o->surveyed,
-		.known_off = o->known_off,
-		.wavering = o->wavering,
-		.answers = o->answers,
-		.round = o->round,
-	};
-}
+	for (size_t i = 0; i < snap->n_nodes; i++) {
+		const Hawser__RgNodeState *src = snap->nodes[i];
+		struct rg_node *dst = rg_node_get(rg, src->nodeid);
 
-static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
-{
-	s->state = o->state >= RG_STOPPED && o->state <= RG_DISABLED ? (enum rg_state)o->state : RG_STOPPED;
-	s->owner = o->owner;
-	s->last_owner = o->last_owner;
-	s->restarts = o->restarts;
-	s->transition_us = o->transition_us;
-	s->flags = o->flags;
-	s->txn = o->txn;
-	s->want = o->want < RG_NWANTS ? (enum rg_want)o->want : RG_W_RECOVER;
-	s->target = o->target;
-	rg_wire_take_home(s, o->home);
-	s->moving = o->moving;
-	ids_load(&s->tried, o->tried, o->n_tried);
-	s->req_node = o->req_node;
-	s->req_ticket = o->req_ticket;
-	s->req_verb = o->req_verb < RG_NVERBS ? (enum rg_verb)o->req_verb : RG_V_NONE;
-	s->req_asked = o->asked;
-	snprintf(s->why, sizeof(s->why), "%s", o->why);
-	rg_svc_arm(s, o->armed);
-	s->gone = o->gone;
-	s->was_unmanaged = o->was_unmanaged;
-	s->disk_since = o->disk_since;
-	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
-	ids_load(&s->late, o->late, o->n_late);
-	s->noted = o->noted;
-	s->search = o->search;
-	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
-	s->ran_complete = o->ran_complete;
-	ids_load(&s->found_at, o->found_at, o->n_found_at);
-	s->in_doubt = o->in_doubt;
-	needs_load(s, RG_NEED_DEPEND, o->needed_depend, o->n_needed_depend);
-	needs_load(s, RG_NEED_WITH, o->needed_with, o->n_needed_with);
-	s->failures = o->failures;
-	s->paused = o->paused;
-	s->fence_at = o->fence_at;
-	s->fence_due = o->fence_due;
-	s->planned = o->planned;
-	s->round = o->round;
-	s->keeps_node = o->keeps_node;
-}
-
-static void holdings_load(const struct rg_cluster *c, struct rg_svc *s, const Hawser__RgServiceState *o)
-{
-	struct rg_holdings *h = &s->holdings;
-
-	for (h->n = 0; h->n < o->n_holding_nodes && h->n < o->n_holding_certainties && h->n < RG_MAX_NODES; h->n++) {
-		h->nodeid[h->n] = o->holding_nodes[h->n];
-		h->certainty[h->n] = o->holding_certainties[h->n] < RG_NCERTAINTIES ? o->holding_certainties[h->n] : RG_UNCERTAIN;
+		NODE_FIELDS(RG_COPY_FIELD);
+		dst->lost_how = src->lost_how <= CLU_LEFT_NODE ? dst->lost_how : CLU_LEFT_NODE;
 	}
-	if (!rg_has(c, RG_F_LEDGER))
-		rg_v7_ledger_load(c, s, o);
+}
+
+static void svc_load(struct rg *rg, struct rg_svc *dst, const Hawser__RgServiceState *src)
+{
+	struct rg_holdings *h = &dst->holdings;
+
+	SERVICE_FIELDS(RG_COPY_FIELD);
+	SERVICE_SETS(LOAD_SET);
+	dst->state = src->state >= RG_STOPPED && src->state <= RG_DISABLED ? dst->state : RG_STOPPED;
+	dst->req_verb = src->req_verb < RG_NVERBS ? dst->req_verb : RG_V_NONE;
+	dst->req_asked = src->asked;
+	rg_svc_want(dst, src->want < RG_NWANTS ? dst->want : RG_W_RECOVER);
+	rg_svc_arm(dst, src->armed);
+	rg_wire_take_home(dst, src->home);
+	snprintf(dst->why, sizeof(dst->why), "%s", src->why);
+	needs_load(dst, RG_NEED_DEPEND, src->needed_depend, src->n_needed_depend);
+	needs_load(dst, RG_NEED_WITH, src->needed_with, src->n_needed_with);
+	for (h->n = 0; h->n < src->n_holding_nodes && h->n < src->n_holding_certainties && h->n < RG_MAX_NODES; h->n++) {
+		uint32_t certainty = src->holding_certainties[h->n];
+
+		h->nodeid[h->n] = src->holding_nodes[h->n];
+		h->certainty[h->n] = certainty < RG_NCERTAINTIES ? certainty : RG_UNCERTAIN;
+	}
+	if (!rg_has(&rg->cluster, RG_F_LEDGER))
+		rg_v7_ledger_load(&rg->cluster, dst, src);
+	rg_moves_load(rg, dst, src);
+	if (src->uptime)
+		rg_uptime_load(&dst->local->uptime, src->uptime, rg->now_ms);
+}
+
+static void svcs_load(struct rg *rg, const Hawser__RgSnapshot *snap)
+{
+	struct rg_svc *s;
+
+	for (unsigned i = 0; i < snap->n_services; i++) {
+		s = rg_svc_find_at(&rg->cluster, snap->services[i]->name, i);
+		s = s ? s : rg_svc_add(rg, snap->services[i]->name);
+		if (s)
+			svc_load(rg, s, snap->services[i]);
+	}
+	/* Decisions follow the order of the list, and the document does not order removed services. */
+	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
+		k += rg_svc_reorder(rg, snap->services[i]->name, k);
+	for (size_t i = 0; i < snap->n_lacks; i++)
+		if ((s = rg_svc_find(&rg->cluster, snap->lacks[i]->svc)))
+			rg_lack_set(rg, s, snap->lacks[i], snap->lacks[i]->nodeid);
+	for (size_t i = 0; i < snap->n_start_failures; i++)
+		if ((s = rg_svc_find(&rg->cluster, snap->start_failures[i]->svc)))
+			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
 static void forget(struct rg *rg)
 {
+	struct rg_cluster *c = &rg->cluster;
+
 	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
@@ -307,14 +212,15 @@ static void forget(struct rg *rg)
 	}
 	rg_claims_forget(rg);
 	rg->sync.under_way = rg->answers_under_way = 0;
-	rg->cluster.n_nodes = 0;
-	rg->cluster.version = 0;
-	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
+	rg_rm_free(c->rm);
+	*c = (struct rg_cluster){
+		.svcs = c->svcs,
+		.n_svcs = c->n_svcs,
+		.room_svcs = c->room_svcs,
+		.by_name = c->by_name,
+		.group_version = c->group_version,
+	};
 	rg_policies_renew(rg);
-	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = rg->cluster.round = 0;
-	rg->cluster.maintenance = RG_MAINT_OFF;
-	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
-	rg->cluster.required_version = 0;
 }
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
@@ -328,82 +234,48 @@ static bool well_formed(const Hawser__RgSnapshot *snap)
 	return true;
 }
 
+static int cluster_load(struct rg *rg, const Hawser__RgSnapshot *src)
+{
+	struct rg_cluster *dst = &rg->cluster;
+	int r;
+
+	dst->group_version = src->protocol ? src->protocol : RG_PROTO_MIN;
+	dst->required_version = src->required_version;
+	nodes_load(rg, src);
+	if (src->version)
+		rg_apply_conf(rg, src->version, src->document.data, src->document.len);
+	/* A new cluster.conf voids the members' answers, but this one is not new to them. */
+	nodes_load(rg, src);
+	svcs_load(rg, src);
+	rg_claims_load(rg, src);
+	rg_recount(rg);
+	CLUSTER_FIELDS(RG_COPY_FIELD);
+	dst->maintenance = dst->rm ? (enum rg_maintenance)src->maintenance : RG_MAINT_OFF;
+	rg->record.count_ms = 0;
+	rg->recoveries_due = true;
+	r = rg_decisions_merge(rg, &src->decisions, true);
+	if (r == 0 && src->obstacles.len)
+		r = rg_obstacles_load(rg, &src->obstacles, 0);
+	return r == 0 && src->syncs.len ? rg_syncs_load(dst, &src->syncs) : r;
+}
+
 int rg_load(struct rg *rg, const void *data, size_t len)
 {
-	Hawser__RgSnapshot *snap = NULL;
-	struct rg_arena arena;
-	int r;
+	Hawser__RgSnapshot *snap;
+	struct clu_arena arena;
+	int r = -EBADMSG;
 
 	forget(rg);
 	if (!len)
 		return 0;
-	rg_arena_init(&arena);
+	clu_arena_init(&arena);
 	snap = hawser__rg_snapshot__unpack(&arena.allocator, len, data);
-	if (snap && snap->required_version && snap->n_services)
-		snap->n_services--;
-	if (!snap || !well_formed(snap)) {
+	if (snap)
+		rg_v7_drop_end(snap);
+	if (snap && well_formed(snap))
+		r = cluster_load(rg, snap);
+	else
 		rg->stats.bad_messages++;
-		rg_arena_free(&arena);
-		return -EBADMSG;
-	}
-	rg_proto_load(rg, snap);
-	rg->cluster.required_version = snap->required_version;
-	for (size_t i = 0; i < snap->n_nodes; i++) {
-		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
-
-		if (n)
-			node_load(n, snap->nodes[i]);
-	}
-	if (snap->version)
-		rg_apply_conf(rg, snap->version, snap->document.data, snap->document.len);
-	for (size_t i = 0; i < snap->n_services; i++) {
-		struct rg_svc *s = rg_svc_find_at(&rg->cluster, snap->services[i]->name, (unsigned)i);
-
-		if (!s)
-			s = rg_svc_add(rg, snap->services[i]->name);
-		if (!s)
-			continue;
-		svc_load(s, snap->services[i]);
-		holdings_load(&rg->cluster, s, snap->services[i]);
-		rg_moves_load(rg, s, snap->services[i]);
-		if (snap->services[i]->uptime)
-			rg_uptime_load(&s->local->uptime, snap->services[i]->uptime, rg->now_ms);
-	}
-	/* Decisions follow the order of the list, and the document does not order removed services. */
-	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
-		k += rg_svc_reorder(rg, snap->services[i]->name, k);
-	for (size_t i = 0; i < snap->n_lacks; i++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->lacks[i]->svc);
-
-		if (s)
-			rg_lack_set(rg, s, snap->lacks[i], snap->lacks[i]->nodeid);
-	}
-	for (size_t i = 0; i < snap->n_start_failures; i++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->start_failures[i]->svc);
-
-		if (s)
-			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
-	}
-	rg_claims_load(rg, snap);
-	rg_recount(rg);
-	rg->cluster.view_no = snap->view_no;
-	rg->cluster.quorate = snap->quorate;
-	rg->cluster.locked = snap->locked;
-	rg->cluster.drains = snap->drains;
-	rg->cluster.go = snap->go;
-	rg->cluster.searches = snap->searches;
-	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
-	rg->cluster.survey = snap->survey;
-	rg->cluster.round = snap->round;
-	for (size_t i = 0; i < snap->n_nodes; i++)
-		rg_node_find(&rg->cluster, snap->nodes[i]->nodeid)->checked = snap->nodes[i]->checked;
-	rg->record.count_ms = 0;
-	rg->recoveries_due = true;
-	r = rg_decisions_merge(rg, &snap->decisions, true);
-	if (r == 0 && snap->obstacles.len)
-		r = rg_obstacles_load(rg, &snap->obstacles, 0);
-	if (r == 0 && snap->syncs.len)
-		r = rg_syncs_load(&rg->cluster, &snap->syncs);
-	rg_arena_free(&arena);
+	clu_arena_free(&arena);
 	return r;
 }

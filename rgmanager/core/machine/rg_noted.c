@@ -39,8 +39,11 @@ static bool add_hash(void *sum, const char *identity, enum rg_sharing sharing)
 	return false;
 }
 
-/* The hashes are mixed: sums of the plain hashes of similar names would collide. */
-static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resources)
+/*
+ * A state file may be old. So a new group must not take its word if the node's services had other resources than it says.
+ * The hashes are mixed: sums of the plain hashes of similar names would collide.
+ */
+uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
 {
 	const struct rg_entries *claims = &rg->cluster.claims;
 	uint64_t sum = 0;
@@ -51,25 +54,12 @@ static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resour
 		if (!rg_is_in_left_digest(rg, s, nodeid))
 			continue;
 		sum += clu_mix64(rg_hash(RG_HASH_START, s->name));
-		if (with_resources)
-			(void)rg_v7_identities(s->policy, add_hash, &sum);
+		(void)rg_v7_identities(s->policy, add_hash, &sum);
 	}
-	for (unsigned i = 0; sum && with_resources && i < claims->n; i++)
+	for (unsigned i = 0; sum && i < claims->n; i++)
 		if (claims->list[i].nodeid == nodeid)
 			(void)add_hash(&sum, claims->list[i].identity, RG_UNIQUE);
 	return sum;
-}
-
-/* A state file may be old. So a new group must not take its word if the node's services had other resources than it says. */
-uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
-{
-	return digest_of(rg, nodeid, true);
-}
-
-/* COMPAT: an earlier version has told only the names of the services. */
-bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest)
-{
-	return digest == digest_of(rg, nodeid, true) || digest == digest_of(rg, nodeid, false);
 }
 
 bool rg_all_told(const struct rg *rg)

@@ -25,8 +25,4 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m);
 /* Called with each view, before its members are looked at. */
 void rg_proto_view(struct rg *rg, uint32_t version);
 
-/* The version is replicated state. */
-void rg_proto_save(const struct rg *rg, Hawser__RgSnapshot *snap);
-void rg_proto_load(struct rg *rg, const Hawser__RgSnapshot *snap);
-
 #endif

@@ -7,16 +7,13 @@
  *     found after an operator's stop             it is stopped there too
  *     a member cannot tell                       a start waits, and the member checks again
  *
- * An operator may also mount the disk of a disabled, stopped or frozen service. So the members check for its disks before the
- * next start. That start waits while another node than its own has one mounted. A failover does not wait for this.
- * The answers (rg_answers.c) replace this search for disks, unless a member gives none.
- *
  * A search belongs to one transition: rg_svc_apply() cancels it.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 static bool applies(const struct rg *rg, const struct rg_svc *s)
 {
@@ -48,19 +45,12 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 	return s->search != 0;
 }
 
-void rg_search_disks(struct rg *rg, struct rg_svc *s)
-{
-	s->was_unmanaged = rg_gains_disk(NULL, s->policy, rg_has(&rg->cluster, RG_F_LEDGER));
-	rg_plan_answers(rg, s);
-}
-
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 {
 	if (applies(rg, s))
 		return s->search ? s->search_wait.n != 0 : begin(rg, s);
-	if (!s->was_unmanaged || rg->dry_run || rg_all_answer(&rg->cluster) || (!s->search && !begin(rg, s)))
-		return false;
-	return s->search_wait.n > (rg_ids_has(&s->search_wait, nodeid) ? 1u : 0u);
+	return rg_v7_searches_disks(&rg->cluster, s) && !rg->dry_run && (s->search || begin(rg, s)) &&
+	       rg_v7_awaits_disks(s, nodeid);
 }
 
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s)
@@ -117,23 +107,17 @@ static bool must_know(const struct rg *rg, const struct rg_svc *s, uint32_t node
 	return !follows_stop(s) && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid);
 }
 
-/* Outside of the service's domain, the same name may be another disk. */
-static void disk_answer(struct rg *rg, struct rg_svc *s, const struct rg_node *n, const Hawser__RgMessage *m)
+/* The start waits, and the node answers again. */
+static void held_up(struct rg *rg, struct rg_svc *s, const char *why)
 {
-	char why[RG_WHY_MAX];
-
-	if (m->code == RG_SEARCH_ABSENT || rg_domain_forbids(rg->cluster.rm, s->policy, n->nodeid)) {
-		rg_ids_del(&s->search_wait, n->nodeid);
-	} else if (n->nodeid != (s->target ? s->target : rg_choose(&rg->cluster, s, NULL, NULL))) {
-		snprintf(why, sizeof(why), "it starts when its disk is free on %s: %s", rg_node_name(rg, n->nodeid), m->why);
-		rg_text_set(rg, &s->local->search_fault, why);
-		rg_svc_answer(rg, s, RG_EAGAIN, why);
-	}
+	rg_text_set(rg, &s->local->search_fault, why);
+	rg_svc_answer(rg, s, RG_EAGAIN, why);
 }
 
 void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
 	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	char why[RG_WHY_MAX];
 
 	if (!s || !s->policy || !s->search || s->search != m->number || !rg_ids_has(&s->search_wait, n->nodeid)) {
 		if (s && m->code == RG_SEARCH_FOUND && s->state == RG_STARTED && s->owner != n->nodeid)
@@ -141,16 +125,14 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 				"the guest was found running on two nodes; end one of them by hand", "owner=%s also=%s",
 				rg_node_name(rg, s->owner), rg_node_name(rg, n->nodeid));
 		rg->stats.stale_results++;
-	} else if (s->was_unmanaged && !s->policy->has_guest) {
-		disk_answer(rg, s, n, m);
+	} else if (rg_v7_searches_disks(&rg->cluster, s)) {
+		if (rg_v7_disk_answer(&rg->cluster, s, n->nodeid, m->code == RG_SEARCH_ABSENT, m->why, why))
+			held_up(rg, s, why);
 	} else if (m->code == RG_SEARCH_FOUND) {
 		found(rg, s, n);
 	} else if (m->code == RG_SEARCH_UNKNOWN && must_know(rg, s, n->nodeid)) {
-		char why[RG_WHY_MAX];
-
 		snprintf(why, sizeof(why), "%s cannot tell whether the guest runs there: %s", rg_node_name(rg, n->nodeid), m->why);
-		rg_text_set(rg, &s->local->search_fault, why);
-		rg_svc_answer(rg, s, RG_EAGAIN, why);
+		held_up(rg, s, why);
 	} else {
 		rg_ids_del(&s->search_wait, n->nodeid);
 	}

@@ -58,29 +58,16 @@ void rg_policies_renew(struct rg *rg)
 
 void rg_svc_reset(struct rg_svc *s)
 {
-	s->state = RG_STOPPED;
-	s->owner = s->last_owner = s->restarts = s->flags = 0;
-	s->transition_us = s->txn = s->disk_since = 0;
-	s->was_unmanaged = false;
-	rg_route_begin(s, RG_W_STOPPED);
-	rg_route_forget_migration(s);
-	s->init_wait.n = s->late.n = s->holdings.n = s->found_at.n = s->n_lacks = 0;
-	s->req_node = s->req_asked = 0;
-	s->req_ticket = 0;
-	s->req_verb = RG_V_NONE;
-	rg_svc_arm(s, false);
-	s->gone = s->noted = s->lenient = s->ran_complete = s->in_doubt = false;
-	s->n_start_failures = s->n_obstacles = 0;
-	s->planned = s->keeps_node = false;
-	s->round = 0;
-	s->failures = s->fence_at = 0;
-	s->paused = s->fence_due = false;
-	s->local->timed_txn = 0;
-	s->search = s->search_wait.n = 0;
+	struct rg_svc blank = { .state = RG_STOPPED, .policy = s->policy, .local = s->local };
+
+	memcpy(blank.name, s->name, sizeof(s->name));
+	memcpy(blank.needed, s->needed, sizeof(s->needed)); /* it orders the stop of what is still active here */
+	free(s->start_failures);
+	free(s->obstacles);
+	free(s->lacks);
 	free(s->sync);
-	s->sync = NULL;
-	memset(&s->decision, 0, sizeof(s->decision));
-	s->why[0] = '\0';
+	*s = blank;
+	s->local->timed_txn = 0;
 }
 
 struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
@@ -107,7 +94,7 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 		return NULL;
 	}
 	s->local = &both->local;
-	rg_svc_reset(s);
+	s->state = RG_STOPPED;
 	s->policy = rg_rm_policy(rg->cluster.rm, name);
 	rg->cluster.svcs[rg->cluster.n_svcs++] = s;
 	return s;
@@ -169,12 +156,9 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	clu_buf_free(&s->local->missing_agent);
 	clu_buf_free(&s->local->recorded_header);
 	free(s->local->moves);
-	free(s->start_failures);
-	free(s->obstacles);
 	free(s->local->tracked);
 	free(s->local->copy);
-	free(s->sync);
-	free(s->lacks);
+	rg_svc_reset(s);
 	free(s);
 }
 

@@ -23,8 +23,10 @@ void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		return;
 	clu_buf_str(&why, "its failback window is open: ");
 	node = rg_better_node(&rg->cluster, s, &why);
-	if (node)
+	if (node) {
 		rg_move_back(rg, s, node, clu_buf_text(&why));
+		rg_plan_answers(rg, s);
+	}
 	clu_buf_free(&why);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 /* Or may, by a migration whose end is not known. */
 static bool owns_something(const struct rg *rg, uint32_t nodeid)
@@ -128,6 +129,15 @@ static void drop_requests_of(struct rg *rg, uint32_t nodeid)
 			rg->cluster.svcs[i]->req_node = 0;
 			rg->cluster.svcs[i]->req_ticket = 0;
 		}
+}
+
+void rg_proto_view(struct rg *rg, uint32_t version)
+{
+	if (!rg_has(&rg->cluster, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
+		rg_v7_ledger_upgrade(&rg->cluster);
+	rg->cluster.group_version = version;
+	rg_probes_resend(rg);
+	rg_answers_view(rg);
 }
 
 void rg_on_view(struct rg *rg, const struct clu_view *v)

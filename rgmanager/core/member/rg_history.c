@@ -11,6 +11,8 @@
 
 #include "rg_member.h"
 
+#define MAX_ANSWERED 512 /* in one heartbeat */
+
 /* ---- the record ---- */
 
 /* Most services never move: with thousands of them room for all would take longer than to read their configuration. */
@@ -142,24 +144,21 @@ void rg_answered(struct rg *rg, struct rg_svc *s)
 	l->answered_due = true;
 }
 
-unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned max)
+void rg_answered_here(struct rg *rg, struct clu_buf *ret)
 {
-	unsigned n = 0;
-
-	for (unsigned i = 0; i < rg->cluster.n_svcs && n < max; i++) {
+	for (unsigned i = 0, n = 0; i < rg->cluster.n_svcs && n < MAX_ANSWERED; i++) {
 		struct rg_local *l = rg->cluster.svcs[i]->local;
-		Hawser__RgAnswered *m = &room[n].m;
+		Hawser__RgAnswered m = HAWSER__RG_ANSWERED__INIT;
 
 		if (!l->answered_due)
 			continue;
 		l->answered_due = false;
-		hawser__rg_answered__init(m);
-		m->svc = rg->cluster.svcs[i]->name;
-		m->txn = l->answered_txn;
-		m->ago_ms = (uint32_t)(rg->now_ms - l->answered_ms);
-		room[n++].p = m;
+		m.svc = rg->cluster.svcs[i]->name;
+		m.txn = l->answered_txn;
+		m.ago_ms = (uint32_t)(rg->now_ms - l->answered_ms);
+		clu_pb_add(ret, CLU_PB_FIELD(rg_message, answered), &m.base, NULL);
+		n++;
 	}
-	return n;
 }
 
 void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
@@ -175,6 +174,8 @@ void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 
 /* ---- for members that join ---- */
 
+#define MOVE_FIELDS(F) F(when_us), F(marked_ms), F(silent_ms), F(from), F(to), F(from_node), F(node), F(goes_on)
+
 static int by_age(const void *a, const void *b)
 {
 	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
@@ -183,53 +184,40 @@ static int by_age(const void *a, const void *b)
 				 : 0;
 }
 
-bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret)
+/* Without memory to sort them, the first services' moves are told. */
+struct rg_told_moves rg_moves_to_tell(const struct rg *rg)
 {
-	int64_t *times;
-	unsigned n = 0;
+	struct rg_told_moves told = { .since_ms = INT64_MIN };
+	struct clu_buf times = CLU_BUF_INIT;
 
-	*ret = (struct rg_told_moves){ .items = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->items)),
-		.list = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->list)),
-		.since_ms = INT64_MIN };
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		n += rg->cluster.svcs[i]->local->n_moves;
-	if (n <= RG_MAX_TOLD_MOVES)
-		return ret->items && ret->list;
-	times = calloc(n, sizeof(*times));
-	if (!times)
-		return false;
-	n = 0;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		for (unsigned k = 0; k < rg->cluster.svcs[i]->local->n_moves; k++)
-			times[n++] = rg->cluster.svcs[i]->local->moves[k].when_ms;
-	qsort(times, n, sizeof(*times), by_age);
-	ret->since_ms = times[RG_MAX_TOLD_MOVES - 1];
-	free(times);
-	return ret->items && ret->list;
+			clu_buf_append(&times, &rg->cluster.svcs[i]->local->moves[k].when_ms, sizeof(int64_t));
+	if (times.len > RG_MAX_TOLD_MOVES * sizeof(int64_t)) {
+		qsort(times.data, times.len / sizeof(int64_t), sizeof(int64_t), by_age);
+		memcpy(&told.since_ms, times.data + (RG_MAX_TOLD_MOVES - 1) * sizeof(int64_t), sizeof(int64_t));
+	}
+	clu_buf_free(&times);
+	return told;
 }
 
-void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o)
+void rg_record_pack(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *told, struct clu_buf *ret)
 {
-	o->moves = from->list + from->n;
-	for (unsigned i = 0; i < s->local->n_moves && from->n < RG_MAX_TOLD_MOVES; i++) {
-		const struct rg_move *m = &s->local->moves[i];
-		Hawser__RgMoved *p = &from->items[from->n];
+	Hawser__RgUptime uptime;
 
-		if (m->when_ms < from->since_ms)
+	rg_record_uptime(rg, s, &uptime);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_service_state, uptime), &uptime.base, NULL);
+	for (unsigned i = 0; i < s->local->n_moves && told->n < RG_MAX_TOLD_MOVES; i++) {
+		const struct rg_move *src = &s->local->moves[i];
+		Hawser__RgMoved moved = HAWSER__RG_MOVED__INIT, *dst = &moved;
+
+		if (src->when_ms < told->since_ms)
 			continue;
-		hawser__rg_moved__init(p);
-		p->when_us = m->when_us;
-		p->ago_ms = (int64_t)rg->now_ms - m->when_ms;
-		p->marked_ms = m->marked_ms;
-		p->silent_ms = m->silent_ms;
-		p->from = m->from;
-		p->to = m->to;
-		p->from_node = m->from_node;
-		p->node = m->node;
-		p->goes_on = m->goes_on;
-		p->why = (char *)m->why;
-		from->list[from->n++] = p;
-		o->n_moves++;
+		MOVE_FIELDS(RG_COPY_FIELD);
+		dst->ago_ms = (int64_t)rg->now_ms - src->when_ms;
+		dst->why = (char *)src->why;
+		clu_pb_add(ret, CLU_PB_FIELD(rg_service_state, moves), &dst->base, NULL);
+		told->n++;
 	}
 }
 
@@ -237,22 +225,16 @@ void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState
 {
 	size_t first = o->n_moves > RG_MAX_MOVES ? o->n_moves - RG_MAX_MOVES : 0;
 
-	/* A member of an earlier version tells none. */
 	if (!o->n_moves || !has_list(rg, s->local))
 		return;
 	s->local->n_moves = 0;
 	for (size_t i = first; i < o->n_moves; i++) {
-		const Hawser__RgMoved *p = o->moves[i];
-		struct rg_move *m = &s->local->moves[s->local->n_moves++];
+		const Hawser__RgMoved *src = o->moves[i];
+		struct rg_move *dst = &s->local->moves[s->local->n_moves++];
 
-		*m = (struct rg_move){ .when_us = p->when_us, .marked_ms = p->marked_ms, .goes_on = p->goes_on };
-		m->when_ms = (int64_t)(rg->now_ms - (uint64_t)p->ago_ms);
-		m->from = (enum rg_state)p->from;
-		m->to = (enum rg_state)p->to;
-		m->silent_ms = p->silent_ms;
-		m->from_node = p->from_node;
-		m->node = p->node;
-		snprintf(m->why, sizeof(m->why), "%s", p->why);
+		MOVE_FIELDS(RG_COPY_FIELD);
+		dst->when_ms = (int64_t)(rg->now_ms - (uint64_t)src->ago_ms);
+		snprintf(dst->why, sizeof(dst->why), "%s", src->why);
 	}
 }
 

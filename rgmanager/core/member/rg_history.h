@@ -36,21 +36,19 @@ void rg_note_silence(struct rg *rg);
 void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret); /* of the start that has just ended, for the log */
 void rg_move_settled(struct rg *rg, uint32_t nodeid); /* nothing runs any more on that lost node */
 /* The first check of a service went well: the next word of this node (rg_alive.c) tells it. */
-#define RG_MAX_ANSWERED 512
-struct rg_answered_word {
-	Hawser__RgAnswered m, *p; /* p: &m */
-};
 void rg_answered(struct rg *rg, struct rg_svc *s);
-unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned max);
+void rg_answered_here(struct rg *rg, struct clu_buf *ret); /* appends to an RgMessage */
 void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 
+/* The newest RG_MAX_TOLD_MOVES of all services. */
 struct rg_told_moves {
-	Hawser__RgMoved *items, **list;
-	unsigned n;
 	int64_t since_ms;
+	unsigned n; /* so many have been packed */
 };
-bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret); /* free both; false when out of memory */
-void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o);
+
+struct rg_told_moves rg_moves_to_tell(const struct rg *rg);
+/* Appends the service's moves and times, as fields of an RgServiceState. */
+void rg_record_pack(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *told, struct clu_buf *ret);
 void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o);
 /* Moves that were saved age_ms ago go before the later ones of the present list. */
 void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms);

@@ -16,10 +16,16 @@ enum rg_op_kind { RG_OP_NONE,
 	RG_OP_SUBTREE,
 	RG_OP_MIGRATE,
 	RG_OP_CONVALESCE,
-	RG_OP_LOOK,
+	RG_OP_LOOK, /* is it active here? (rg_look.c) */
 	RG_OP_VALIDATE, /* do the resources of `next` accept their definitions? */
-	RG_OP_FIND, /* in place of the first stop: does the guest run here? */
-	RG_OP_SEARCH, /* the same question, for rg_search.c; txn is the number of the search */
+};
+
+/* Who asks whether a service is active here. */
+enum rg_look {
+	RG_LOOK_FROZEN, /* a new daemon, in place of the first stop of a service that was left running */
+	RG_LOOK_NEW_GUEST, /* in place of the first stop of a guest that cluster.conf has gained */
+	RG_LOOK_SEARCH, /* rg_search.c; txn is the number of the search */
+	RG_LOOK_SURVEY, /* the end of maintenance mode; txn is the number of the survey */
 };
 
 /* One operation on this node's agents: a list of steps, one program at a time. */
@@ -37,8 +43,8 @@ struct rg_op {
 	bool same_resources; /* STOP: it began with the tree of the cluster.conf in force */
 	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
-	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
-	uint64_t survey; /* LOOK: the survey that it belongs to; 0: none */
+	enum rg_look look;
+	bool found; /* LOOK: a check has passed, or timed out in a survey */
 	bool stuck; /* STOP: a resource that had been started did not stop. CHECK: the failed one asks for fencing */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
@@ -145,6 +151,12 @@ struct rg_local {
 	char recorded_as[RG_NAME_MAX];
 	struct clu_buf missing_agent; /* COMPAT: the type that `tree` lacked when it was taken over from an earlier release */
 };
+
+/* The step whose program runs; NULL: none does. */
+static inline const struct rg_step *rg_running_step(const struct rg_op *op)
+{
+	return op->kind && op->child && op->at < op->plan.n ? &op->plan.steps[op->at] : NULL;
+}
 
 /* Resources of `tree` may be active on this node. A forced disable ends that, also if the stop has failed. */
 static inline bool rg_may_hold_tree(const struct rg_local *l)

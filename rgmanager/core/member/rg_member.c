@@ -33,19 +33,47 @@ bool rg_is_lowest(const struct rg *rg)
 	return false;
 }
 
-void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret)
+Hawser__RgMessage rg_message(enum rg_msg_kind kind, const struct rg_svc *s)
 {
-	void *room = clu_buf_grow(ret, protobuf_c_message_get_packed_size(m));
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (room)
-		protobuf_c_message_pack(m, room);
+	m.kind = kind;
+	m.svc = s ? (char *)s->name : m.svc;
+	return m;
 }
 
 void rg_send(struct rg *rg, Hawser__RgMessage *m)
 {
+	rg_send_with(rg, m, &(struct clu_buf)CLU_BUF_INIT);
+}
+
+void rg_send_with(struct rg *rg, Hawser__RgMessage *m, struct clu_buf *lists)
+{
 	m->wall_us = rg->wall_us;
 	rg_wire_put_flag(m);
-	clu_out_send_pb(rg->out, &m->base);
+	clu_pb_pack(lists, &m->base);
+	if (lists->error)
+		rg->error = lists->error;
+	else
+		clu_out_send(rg->out, lists->data, lists->len);
+	clu_buf_free(lists);
+}
+
+void rg_reply_with(struct rg *rg, uint64_t client, const Hawser__RgAnswer *a, struct clu_buf *lists)
+{
+	clu_pb_pack(lists, &a->base);
+	clu_out_reply(rg->out, client, lists->error, lists->data, lists->error ? 0 : lists->len);
+	clu_buf_free(lists);
+}
+
+void rg_reply_code(struct rg *rg, uint64_t client, int code, const char *why)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+
+	a.code = code;
+	a.done = true;
+	a.why = (char *)why;
+	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,

@@ -6,6 +6,7 @@
 #include "clu_heartbeat.h"
 #include "clu_lost.h"
 #include "clu_out.h"
+#include "clu_pb.h"
 #include "fenced.pb-c.h"
 #include "rg_answer.h"
 #include "rg_code.h"
@@ -26,6 +27,7 @@ enum rg_file_id {
 	RG_FILE_LEDGER,
 	RG_FILE_LEFT,
 	RG_FILE_DECISIONS,
+	RG_FILE_HISTORY,
 	RG_NFILES
 };
 
@@ -59,7 +61,6 @@ struct rg_record {
 	uint64_t changed_ms; /* the last transition that the file lacks; 0: none */
 	uint64_t stored_ms;
 	uint64_t flush_by_ms; /* the daemon ends, and waits so long for the last write; 0: it does not end */
-	bool storing, flushing;
 };
 
 /* rg_sync_file.c */
@@ -173,8 +174,12 @@ struct rg {
 struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n);
 const char *rg_node_name(const struct rg *rg, uint32_t nodeid);
 bool rg_is_lowest(const struct rg *rg); /* of the members: speaks for all, where one must */
-void rg_pack(const ProtobufCMessage *m, struct clu_buf *ret); /* appends; messages in a row unpack as one */
+Hawser__RgMessage rg_message(enum rg_msg_kind kind, const struct rg_svc *s); /* s: what it is about, or NULL */
 void rg_send(struct rg *rg, Hawser__RgMessage *m);
+/* lists: more fields, packed (clu_pb.h). It is freed. */
+void rg_send_with(struct rg *rg, Hawser__RgMessage *m, struct clu_buf *lists);
+void rg_reply_with(struct rg *rg, uint64_t client, const Hawser__RgAnswer *a, struct clu_buf *lists);
+void rg_reply_code(struct rg *rg, uint64_t client, int code, const char *why); /* the request is done */
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);
 void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* logs each line, and frees b */

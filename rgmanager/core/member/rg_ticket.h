@@ -14,10 +14,14 @@ struct rg_ticket {
 	uint64_t ticket, client; /* client: waits for an answer right now, 0 = none */
 	uint64_t deadline_ms, wait_until_ms;
 	char svc[RG_NAME_MAX];
+	enum rg_verb held; /* the command is not sent yet: the members check first; RG_V_NONE: it is ... */
+	uint64_t held_until_ms;
+	uint32_t target; /* ... and its arguments */
+	bool force;
 	bool done;
 	bool decides; /* the operation changes the record of rg_decision.c */
 	bool drops; /* it ends when this node is the only one in sync (rg_election.c) */
-	bool drains; /* it changes the set of drained nodes, which rg_left.c keeps */
+	bool drains; /* it changes the set of drained nodes, which rg_ledger_file.c keeps */
 	bool storing; /* it was carried out, and the answer waits for the state file */
 	unsigned parts; /* results that are still to come, if the command is for a pool of services; else 0 */
 	struct rg_ids owners; /* of these services */

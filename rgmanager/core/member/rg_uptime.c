@@ -68,32 +68,24 @@ void rg_uptime_backdate(struct rg_uptime *u, uint32_t ms)
 	u->owed_ms += ms;
 }
 
-void rg_uptime_save(const struct rg_uptime *u, Hawser__RgUptime *ret)
+#define UPTIME_FIELDS(F) F(since_us), F(quorate_ms), F(failures), F(repairs), F(repair_ms), F(failed), F(outage_ms)
+
+void rg_uptime_save(const struct rg_uptime *src, Hawser__RgUptime *dst)
 {
-	hawser__rg_uptime__init(ret);
-	ret->since_us = u->since_us;
-	ret->up_ms = u->ms[RG_T_UP];
-	ret->down_ms = u->ms[RG_T_DOWN];
-	ret->planned_ms = u->ms[RG_T_PLANNED];
-	ret->quorate_ms = u->quorate_ms;
-	ret->failures = u->failures;
-	ret->repairs = u->repairs;
-	ret->repair_ms = u->repair_ms;
-	ret->failed = u->failed;
-	ret->outage_ms = u->outage_ms;
+	hawser__rg_uptime__init(dst);
+	UPTIME_FIELDS(RG_COPY_FIELD);
+	dst->up_ms = src->ms[RG_T_UP];
+	dst->down_ms = src->ms[RG_T_DOWN];
+	dst->planned_ms = src->ms[RG_T_PLANNED];
 }
 
-void rg_uptime_load(struct rg_uptime *u, const Hawser__RgUptime *o, uint64_t now_ms)
+void rg_uptime_load(struct rg_uptime *dst, const Hawser__RgUptime *src, uint64_t now_ms)
 {
-	*u = (struct rg_uptime){ .since_us = o->since_us, .quorate_ms = o->quorate_ms, .at_ms = now_ms };
-	u->ms[RG_T_UP] = o->up_ms;
-	u->ms[RG_T_DOWN] = o->down_ms;
-	u->ms[RG_T_PLANNED] = o->planned_ms;
-	u->failures = o->failures;
-	u->repairs = o->repairs;
-	u->repair_ms = o->repair_ms;
-	u->failed = o->failed;
-	u->outage_ms = o->outage_ms;
-	for (size_t i = 0; i < o->n_ran_on; i++)
-		rg_ids_add(&u->ran_on, o->ran_on[i]);
+	*dst = (struct rg_uptime){ .at_ms = now_ms };
+	UPTIME_FIELDS(RG_COPY_FIELD);
+	dst->ms[RG_T_UP] = src->up_ms;
+	dst->ms[RG_T_DOWN] = src->down_ms;
+	dst->ms[RG_T_PLANNED] = src->planned_ms;
+	for (size_t i = 0; i < src->n_ran_on; i++)
+		rg_ids_add(&dst->ran_on, src->ran_on[i]);
 }

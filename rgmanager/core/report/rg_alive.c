@@ -3,7 +3,6 @@
 #include "rg_report_priv.h"
 
 #define PATIENCE_MS 20000u
-#define MAX_SLOW 32u /* agents that one word names */
 
 static bool is_stopping(const struct rg *rg)
 {
@@ -20,28 +19,17 @@ static uint64_t due_ms(const struct rg *rg)
 
 void rg_say_alive(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct rg_slow_word slow[MAX_SLOW];
-	Hawser__RgSlow *list[MAX_SLOW];
-	struct rg_answered_word answered[RG_MAX_ANSWERED];
-	Hawser__RgAnswered *answered_list[RG_MAX_ANSWERED];
-	struct rg_resources_word resources;
+	Hawser__RgMessage m = rg_message(RG_M_ALIVE, NULL);
+	struct clu_buf lists = CLU_BUF_INIT;
 
 	if (rg->now_ms < due_ms(rg))
 		return;
-	m.n_slow = rg_slow_here(rg, slow, MAX_SLOW);
-	m.slow = list;
-	for (size_t i = 0; i < m.n_slow; i++)
-		list[i] = slow[i].p;
-	m.n_answered = rg_answered_here(rg, answered, RG_MAX_ANSWERED);
-	m.answered = answered_list;
-	for (size_t i = 0; i < m.n_answered; i++)
-		answered_list[i] = answered[i].p;
-	rg_resources_here(rg, &resources, &m);
+	rg_slow_here(rg, &lists);
+	rg_answered_here(rg, &lists);
+	rg_resources_here(rg, &lists);
 	clu_heartbeat_sent(&rg->heartbeat, rg->now_ms);
-	m.kind = RG_M_ALIVE;
 	m.still_stopping = is_stopping(rg);
-	rg_send(rg, &m);
+	rg_send_with(rg, &m, &lists);
 }
 
 uint64_t rg_alive_deadline(const struct rg *rg)

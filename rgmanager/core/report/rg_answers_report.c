@@ -9,9 +9,8 @@
 
 static void send_answers(struct rg *rg, enum rg_answers_code code, const struct clu_buf *obstacles, uint64_t round)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_ANSWERS, NULL);
 
-	m.kind = RG_M_ANSWERS;
 	m.code = code;
 	m.version = rg->cluster.version;
 	m.number = round;

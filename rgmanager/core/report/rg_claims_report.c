@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This node's claims (rg_claims.c) follow what it may really have active: the group is told whenever the two differ. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "rg_report_priv.h"
@@ -72,8 +71,9 @@ static void find_own(struct rg *rg, struct rg_entries *own)
 
 void rg_say_claims(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_CLAIMS, NULL);
 	struct rg_entries own = { 0 };
+	struct clu_buf list = CLU_BUF_INIT;
 	unsigned known = rg_claims_on(&rg->cluster.claims, rg->self);
 	bool same;
 
@@ -86,15 +86,11 @@ void rg_say_claims(struct rg *rg)
 	same = own.n == known || !rg->init_done;
 	for (unsigned k = 0; k < own.n && same; k++)
 		same = rg_claims_find(&rg->cluster.claims, own.list[k].identity, own.list[k].svc, rg->self);
-	m.kind = RG_M_CLAIMS;
 	m.version = rg->init_done ? rg->cluster.version : 0;
-	m.n_claims = own.n;
-	m.claims = rg_claims_pack(&own);
-	if (!m.claims)
-		rg->error = -ENOMEM;
-	rg->claims_under_way = !same && !rg->error;
-	if (rg->claims_under_way)
-		rg_send(rg, &m);
-	free(m.claims);
+	for (unsigned k = 0; k < own.n && !same; k++)
+		rg_entry_pack(&own.list[k], CLU_PB_FIELD(rg_message, claims), &list);
+	rg->claims_under_way = !same;
+	if (!same)
+		rg_send_with(rg, &m, &list);
 	rg_claims_release(&own, NULL, 0);
 }

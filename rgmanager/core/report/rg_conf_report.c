@@ -35,11 +35,10 @@ uint64_t rg_conf_deadline(const struct rg *rg)
 
 void rg_say_conf(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_CONF, NULL);
 
 	if (!conf_is_due(rg) || (rg->cluster.version && !rg_is_lowest(rg) && rg->now_ms < rg->conf_ms + CONF_WAIT_MS))
 		return;
-	m.kind = RG_M_CONF;
 	m.version = rg->conf_sent = clu_conf_version(rg->conf);
 	m.document.data = (uint8_t *)clu_conf_bytes(rg->conf, &m.document.len);
 	rg_send(rg, &m);

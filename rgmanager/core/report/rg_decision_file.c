@@ -6,19 +6,13 @@
 #include <errno.h>
 #include <string.h>
 
-#include "clu_state_file.h"
 #include "rg_report_priv.h"
 
 #define HEAD "hawser decisions 1\n"
 
 int rg_decisions_check(const void *data, size_t len)
 {
-	Hawser__RgDecisions *all = clu_state_file_unpack(HEAD, &hawser__rg_decisions__descriptor, data, len);
-
-	if (!all)
-		return -EBADMSG;
-	hawser__rg_decisions__free_unpacked(all, NULL);
-	return 0;
+	return rg_file_check(HEAD, &hawser__rg_decisions__descriptor, data, len);
 }
 
 int rg_decisions_init(struct rg *rg, const void *data, size_t len)

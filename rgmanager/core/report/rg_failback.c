@@ -26,13 +26,11 @@ void rg_say_failback(struct rg *rg)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];
 		uint64_t window = rg_may_fail_back(c, s, rg->self) ? open_window(rg, s) : 0;
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+		Hawser__RgMessage m = rg_message(RG_M_FAILBACK, s);
 
 		if (!window || window == s->local->failback_window || !rg_better_node(c, s, NULL))
 			continue;
 		s->local->failback_window = window;
-		m.kind = RG_M_FAILBACK;
-		m.svc = s->name;
 		rg_send(rg, &m);
 	}
 }

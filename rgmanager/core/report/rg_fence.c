@@ -51,13 +51,12 @@ bool rg_fence_is_behind(const struct rg *rg)
 static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 {
 	struct rg_node *n = rg_node_find(&rg->cluster, d->nodeid);
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_FENCED, NULL);
 
 	if (!clu_lost_is_off(rg->fence, d->nodeid) || !n || n->present || n->lost || rg_peer(rg, n)->off_said ||
 		!rg_may_run_services(rg, n) || !rg_rm_has_fencing(rg->cluster.rm, d->nodeid))
 		return;
 	rg_peer(rg, n)->off_said = true;
-	m.kind = RG_M_FENCED;
 	m.nodeid = d->nodeid;
 	m.number = d->seq;
 	m.how = d->how;
@@ -69,11 +68,10 @@ static bool send_fencing(void *core, const struct clu_lost_report *report)
 {
 	struct rg *rg = core;
 	const struct rg_node *n = rg_node_find(&rg->cluster, report->nodeid);
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_FENCED, NULL);
 
 	if (n && report->seq <= n->fence_seq)
 		return false;
-	m.kind = RG_M_FENCED;
 	m.nodeid = report->nodeid;
 	m.number = report->seq;
 	m.how = (char *)report->how;

@@ -26,12 +26,7 @@
 
 int rg_ledger_check(const void *data, size_t len)
 {
-	Hawser__RgMessage *m = clu_state_file_unpack(HEAD, &hawser__rg_message__descriptor, data, len);
-
-	if (!m)
-		return -EBADMSG;
-	hawser__rg_message__free_unpacked(m, NULL);
-	return 0;
+	return rg_file_check(HEAD, &hawser__rg_message__descriptor, data, len);
 }
 
 int rg_ledger_init(struct rg *rg, const struct rg_options *opt)
@@ -47,7 +42,7 @@ int rg_ledger_init(struct rg *rg, const struct rg_options *opt)
 		valid.drains = valid.n_drained = valid.n_left = 0;
 		r = rg_v7_left_read(opt->left, opt->left_len, &rg->ledger.packed);
 	}
-	rg_pack(&valid.base, &rg->ledger.packed);
+	clu_pb_pack(&rg->ledger.packed, &valid.base);
 	rg->ledger.summary_len = SIZE_MAX;
 	hawser__rg_message__free_unpacked(m, NULL);
 	return r ? r : rg->ledger.packed.error;
@@ -67,31 +62,18 @@ static Hawser__RgMessage *unpack_copy(struct rg *rg)
 
 static void pack_entry(const struct rg_entry *e, struct clu_buf *ret)
 {
-	Hawser__RgClaim one = HAWSER__RG_CLAIM__INIT, *list = &one;
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-
-	one.name = (char *)e->identity;
-	one.svc = (char *)e->svc;
-	one.nodeid = e->nodeid;
-	one.certainty = e->certainty;
-	one.since = e->since;
-	m.claims = &list;
-	m.n_claims = 1;
 	if (ret->len < MAX_BYTES)
-		rg_pack(&m.base, ret);
+		rg_entry_pack(e, CLU_PB_FIELD(rg_message, claims), ret);
 }
 
 static void pack_service(const struct rg_svc *s, uint32_t nodeid, struct clu_buf *ret)
 {
-	Hawser__RgLeft one = HAWSER__RG_LEFT__INIT, *list = &one;
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgLeft one = HAWSER__RG_LEFT__INIT;
 
 	one.svc = (char *)s->name;
 	one.nodeid = nodeid;
 	one.failed = rg_is_failed(s);
-	m.left = &list;
-	m.n_left = 1;
-	rg_pack(&m.base, ret);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_message, left), &one.base, NULL);
 }
 
 static void pack_services(const struct rg *rg, struct clu_buf *ret)
@@ -129,7 +111,7 @@ static void pack_summary(const struct rg *rg, struct clu_buf *ret)
 		if (c->nodes[i].drained)
 			drained[m.n_drained++] = c->nodes[i].nodeid;
 	if (m.version || m.drains)
-		rg_pack(&m.base, ret);
+		clu_pb_pack(ret, &m.base);
 	for (unsigned i = 0; i < c->claims.n; i++)
 		if (c->claims.list[i].nodeid != rg->self && is_unattended(rg, &c->claims.list[i]))
 			pack_entry(&c->claims.list[i], ret);
@@ -209,13 +191,12 @@ static void say_kept(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		struct rg_node *n = &rg->cluster.nodes[i];
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+		Hawser__RgMessage m = rg_message(RG_M_KEPT, NULL);
 
 		if (!n->present || !n->leaving || n->nodeid == rg->self || rg_peer(rg, n)->kept_said ||
 			!rg_left_by(rg, n->nodeid))
 			continue;
 		rg_peer(rg, n)->kept_said = true;
-		m.kind = RG_M_KEPT;
 		m.nodeid = n->nodeid;
 		rg_send(rg, &m);
 	}

@@ -11,6 +11,7 @@
 #include "rg_report_priv.h"
 
 #define INTERVAL_S 60u
+#define MAX_INTERVAL_S 86400u
 #define RECHECK_MS 10000u /* while something is missing */
 #define SETTLE_MS 1000u /* after an update, and while resources start or stop here */
 #define EVENT_MS 250u /* after an event of the kernel; events begin at most one check in SETTLE_MS */
@@ -23,7 +24,8 @@ struct rg_preflight {
 	uint64_t child; /* 0: no check is under way */
 	uint64_t due_ms, latest_ms; /* when the next check begins if this node is idle, and if it is not */
 	uint64_t version; /* of the cluster.conf that the schedule is for */
-	uint32_t interval_ms; /* 0: no checks */
+	uint32_t interval_ms;
+	bool active_only; /* preflight_interval="0": a check only finds out what is active here, for the answers */
 	uint64_t request, serves; /* the last request of the group; the one that the check under way began after */
 	struct {
 		uint64_t ms, version, round, stops;
@@ -39,17 +41,23 @@ struct rg_preflight {
 	uint64_t maintenance_us;
 };
 
-static void replace(struct rg *rg, Hawser__RgPreflight **slot, const Hawser__RgPreflight *result)
+/* Frees `packed`, which has more fields of it. */
+static Hawser__RgPreflight *copy_of(struct rg *rg, const Hawser__RgPreflight *result, struct clu_buf *packed)
 {
-	struct clu_buf bytes = CLU_BUF_INIT;
-	uint8_t *room = result ? clu_buf_grow(&bytes, hawser__rg_preflight__get_packed_size(result) + 1) : NULL;
+	Hawser__RgPreflight *copy;
 
+	clu_pb_pack(packed, &result->base);
+	copy = packed->error ? NULL : hawser__rg_preflight__unpack(NULL, packed->len, (uint8_t *)packed->data);
+	rg->error = copy ? rg->error : -ENOMEM;
+	clu_buf_free(packed);
+	return copy;
+}
+
+static void replace(Hawser__RgPreflight **slot, Hawser__RgPreflight *result)
+{
 	if (*slot)
 		hawser__rg_preflight__free_unpacked(*slot, NULL);
-	*slot = room ? hawser__rg_preflight__unpack(NULL, hawser__rg_preflight__pack(result, room), room) : NULL;
-	if (result && !*slot)
-		rg->error = -ENOMEM;
-	clu_buf_free(&bytes);
+	*slot = result;
 }
 
 void rg_preflight_free(struct rg *rg)
@@ -59,16 +67,19 @@ void rg_preflight_free(struct rg *rg)
 	if (!p)
 		return;
 	rg_requirements_free(&p->run);
-	replace(rg, &p->own, NULL);
+	replace(&p->own, NULL);
 	for (unsigned i = 0; i < RG_MAX_NODES; i++)
-		replace(rg, &p->results[i], NULL);
+		replace(&p->results[i], NULL);
 	free(p);
 	rg->preflight = NULL;
 }
 
 static bool is_in_force(const struct rg *rg)
 {
-	return rg->preflight && rg->preflight->interval_ms && rg->admitted && !rg->shutdown && !rg->exiting && rg->cluster.rm;
+	const struct rg_preflight *p = rg->preflight;
+
+	return p && p->interval_ms && (!p->active_only || rg_has(&rg->cluster, RG_F_ANSWERS)) && rg->admitted && !rg->shutdown &&
+	       !rg->exiting && rg->cluster.rm;
 }
 
 /* ---- the result of this node ---- */
@@ -136,11 +147,6 @@ static bool is_stray(const struct rg *rg, const struct rg_requirement *q)
 	return true;
 }
 
-struct finding {
-	Hawser__RgFinding m;
-	struct clu_buf why, remedy;
-};
-
 /* A service that was stopped during the check may have been what it saw. */
 static bool is_outdated(const struct rg *rg)
 {
@@ -172,80 +178,78 @@ static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 	return q->answer == CLU_A_IN_USE || !rg_is_own_work(rg, q);
 }
 
-static void fill(struct finding *f, struct rg_requirement *q, const char *subject)
+struct findings {
+	struct clu_buf packed; /* fields of an RgPreflight */
+	unsigned n;
+	struct clu_buf why, remedy; /* of the next one */
+};
+
+/* q: the requirement that has failed, or NULL. */
+static void add_finding(struct rg *rg, struct findings *all, const char *svc, const char *subject, const struct rg_requirement *q)
 {
-	hawser__rg_finding__init(&f->m);
-	f->m.svc = q->svc;
-	f->m.why = (char *)clu_buf_text(&f->why);
-	f->m.remedy = (char *)clu_buf_text(&f->remedy);
-	f->m.file = (char *)subject;
+	Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
+
+	f.why = (char *)clu_buf_text(&all->why);
+	f.remedy = (char *)clu_buf_text(&all->remedy);
+	f.file = (char *)subject;
+	f.svc = (char *)svc;
+	f.at_boot = q && q->answer == CLU_A_AT_BOOT;
+	f.digest = q ? q->digest : 0;
+	if (all->n++ < MAX_FINDINGS)
+		clu_pb_add(&all->packed, CLU_PB_FIELD(rg_preflight, findings), &f.base, NULL);
+	if (*f.why && rg->preflight->due_ms > rg->now_ms + RECHECK_MS)
+		schedule(rg, RECHECK_MS);
+	clu_buf_free(&all->why);
+	clu_buf_free(&all->remedy);
 }
 
 /* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
-static bool describe_fault(const struct rg *rg, struct rg_requirement *q, struct finding *f)
+static void add_fault(struct rg *rg, const struct rg_requirement *q, struct findings *all)
 {
-	if (!is_shown(rg, q) || (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q)))
-		return false;
-	fill(f, q, is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE ? q->subject : "");
-	f->m.at_boot = q->answer == CLU_A_AT_BOOT;
-	f->m.digest = q->digest;
-	return true;
+	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE;
+
+	if (is_shown(rg, q) && (rg_requirement_fault(q, &all->why, &all->remedy) || is_compared(q)))
+		add_finding(rg, all, q->svc, has_subject ? q->subject : "", q);
 }
 
-static bool describe_presence(const struct rg *rg, unsigned at, struct finding *f)
+static void add_presence(struct rg *rg, unsigned at, struct findings *all)
 {
-	const struct rg_requirements *all = &rg->preflight->run;
-	bool is_first = !at || strcmp(all->list[at - 1].svc, all->list[at].svc) != 0;
-	const char *found = is_first && rg_shows_presence(rg) ? rg_presence(rg, all, at, &f->why, &f->remedy) : NULL;
+	const struct rg_requirements *run = &rg->preflight->run;
+	bool is_first = !at || strcmp(run->list[at - 1].svc, run->list[at].svc) != 0;
+	const char *found = is_first && rg_shows_presence(rg) ? rg_presence(rg, run, at, &all->why, &all->remedy) : NULL;
 
 	if (found)
-		fill(f, &all->list[at], found);
-	return found;
+		add_finding(rg, all, run->list[at].svc, found, NULL);
 }
 
 /* failure: why the program gave no answers; NULL: it did. */
 static void finish(struct rg *rg, const char *failure)
 {
 	struct rg_preflight *p = rg->preflight;
-	Hawser__RgPreflight result = HAWSER__RG_PREFLIGHT__INIT;
-	struct finding *room = calloc(MAX_FINDINGS, sizeof(*room));
-	Hawser__RgFinding **list = calloc(MAX_FINDINGS, sizeof(*list));
+	Hawser__RgPreflight head = HAWSER__RG_PREFLIGHT__INIT, *result;
+	struct findings all = { .n = 0 };
 	bool changed;
 
 	p->broken = failure != NULL;
 	p->hindered = !failure && rg_say_checked(rg, &p->run, p->began.round);
 	if (p->hindered && p->due_ms > rg->now_ms + RECHECK_MS)
 		schedule(rg, RECHECK_MS);
-	if (room && list && failure) {
-		hawser__rg_finding__init(&room->m);
-		room->m.why = (char *)failure;
-		room->m.remedy = (char *)"reinstall the package hawser";
-		result.n_findings++;
+	if (failure) {
+		clu_buf_str(&all.why, failure);
+		clu_buf_str(&all.remedy, "reinstall the package hawser");
+		add_finding(rg, &all, "", "", NULL);
 	}
-	for (unsigned i = 0; room && list && i < p->answered && result.n_findings + 1 < MAX_FINDINGS; i++) {
-		result.n_findings += describe_presence(rg, i, &room[result.n_findings]);
-		result.n_findings += describe_fault(rg, &p->run.list[i], &room[result.n_findings]);
+	for (unsigned i = 0; i < p->answered && all.n < MAX_FINDINGS; i++) {
+		add_presence(rg, i, &all);
+		add_fault(rg, &p->run.list[i], &all);
 	}
-	for (size_t i = 0; i < result.n_findings; i++)
-		list[i] = &room[i].m;
-	if (!room || !list)
-		rg->error = -ENOMEM;
-	result.findings = list;
-	result.request = p->serves;
-	changed = note_news(rg, p->own, &result, false);
-	changed |= note_news(rg, &result, p->own, true);
-	if (changed || !p->own || p->own->request != result.request) {
-		replace(rg, &p->own, &result);
+	head.request = p->serves;
+	result = copy_of(rg, &head, &all.packed);
+	changed = note_news(rg, p->own, result, false);
+	changed |= note_news(rg, result, p->own, true);
+	if (changed || !p->own || p->own->request != head.request)
 		p->sent = false;
-	}
-	for (size_t i = 0; i < result.n_findings; i++) {
-		if (*room[i].m.why && p->due_ms > rg->now_ms + RECHECK_MS)
-			schedule(rg, RECHECK_MS);
-		clu_buf_free(&room[i].why);
-		clu_buf_free(&room[i].remedy);
-	}
-	free(room);
-	free(list);
+	replace(&p->own, result);
 	rg_requirements_free(&p->run);
 }
 
@@ -353,13 +357,13 @@ static void begin(struct rg *rg)
 	schedule(rg, p->interval_ms);
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
-	if (key)
+	if (key && !p->active_only)
 		rg_require_key(&p->run, key);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
 		unsigned first = p->run.n;
 
-		if (s->policy && newest_tree(s) && rg_may_inherit(c, s, rg->self))
+		if (s->policy && !p->active_only && newest_tree(s) && rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
 		if (s->policy)
 			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self));
@@ -400,7 +404,9 @@ static void follow_conf(struct rg *rg)
 		return;
 	text = clu_node_attr(clu_node_child(clu_conf_root(rg->cluster.rm->conf), "rm"), "preflight_interval");
 	seconds = text ? rg_meta_seconds(text) : INTERVAL_S;
-	p->interval_ms = (seconds <= 86400 ? seconds : INTERVAL_S) * 1000;
+	p->active_only = !seconds;
+	seconds = seconds <= MAX_INTERVAL_S ? seconds : INTERVAL_S;
+	p->interval_ms = (seconds ? seconds : MAX_INTERVAL_S) * 1000;
 	p->version = rg->cluster.version;
 	schedule(rg, SETTLE_MS);
 }
@@ -413,16 +419,15 @@ static void forget_absent(struct rg *rg)
 		const struct rg_node *n = p->results[i] ? rg_node_find(&rg->cluster, p->results[i]->nodeid) : NULL;
 
 		if (!n || !n->present)
-			replace(rg, &p->results[i], NULL);
+			replace(&p->results[i], NULL);
 	}
 }
 
 static void send_result(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_PREFLIGHT, NULL);
 	struct rg_preflight *p = rg->preflight;
 
-	m.kind = RG_M_PREFLIGHT;
 	m.preflight = p->own;
 	m.preflight->maintenance_us = p->maintenance_us;
 	rg_send(rg, &m);
@@ -501,11 +506,10 @@ uint64_t rg_preflight_deadline(const struct rg *rg)
 
 void rg_preflight_ask_all(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_PREFLIGHT, NULL);
 
 	if (!is_in_force(rg) || rg->preflight->asking)
 		return;
-	m.kind = RG_M_PREFLIGHT;
 	m.number = rg->wall_us > rg->preflight->request ? rg->wall_us : rg->preflight->request + 1;
 	rg->preflight->asking = true;
 	rg_send(rg, &m);
@@ -529,7 +533,7 @@ void rg_preflight_received(struct rg *rg, uint32_t from, const Hawser__RgMessage
 			slot = &p->results[i];
 	if (!slot || m->preflight->n_findings > MAX_FINDINGS)
 		return;
-	replace(rg, slot, m->preflight);
+	replace(slot, copy_of(rg, m->preflight, &(struct clu_buf)CLU_BUF_INIT));
 	if (*slot)
 		(*slot)->nodeid = from;
 	if (m->preflight->maintenance_us && m->preflight->maintenance_us < p->maintenance_us)

@@ -75,9 +75,8 @@ static void send_verdict(struct rg *rg, unsigned id)
 
 	if (me && rg->admitted && !rg->exiting && !p->sent &&
 		(rg_node_fails(me, id) != p->fails || rg_node_wavers(me, id) != wavers)) {
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+		Hawser__RgMessage m = rg_message(RG_M_PROBE, NULL);
 
-		m.kind = RG_M_PROBE;
 		m.code = id << RG_P_ID_SHIFT | (p->fails ? RG_P_FAILS : 0) | (wavers ? RG_P_WAVERS : 0);
 		m.why = p->why;
 		p->sent = true;

@@ -80,7 +80,7 @@ void rg_follow_eviction(struct rg *rg)
 
 void rg_say_quorum(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_QUORUM, NULL);
 
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
@@ -98,7 +98,6 @@ void rg_say_quorum(struct rg *rg)
 		return;
 	rg->said_quorum_view = rg->cluster.view_no + 1;
 	rg->said_quorate = rg->local_quorate;
-	m.kind = RG_M_QUORUM;
 	m.number = rg->cluster.view_no;
 	m.quorate = rg->local_quorate;
 	rg_send(rg, &m);

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* When this node begins to take part, and when a new cluster begins to start services. */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "clu_votes.h"
@@ -35,15 +33,13 @@ static const char *fence_wait(const struct rg *rg)
 	return rg->fence->n_victims ? "it waits until nobody has to be fenced any more: fence_tool ls tells who" : NULL;
 }
 
-static bool fence_settled(struct rg *rg)
+/* Told once per reason: nothing starts here meanwhile, and whoever reads the log asks why. Returns whether there is one. */
+static bool tell_wait(struct rg *rg, char told[RG_WHY_MAX], const char *wait)
 {
-	const char *wait = fence_wait(rg);
-
-	/* Told once per reason: nothing starts here meanwhile, and whoever reads the log asks why. */
-	if (wait && strncmp(wait, rg->told_wait, sizeof(rg->told_wait) - 1) != 0)
+	if (wait && strncmp(wait, told, RG_WHY_MAX - 1) != 0)
 		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", wait);
-	snprintf(rg->told_wait, sizeof(rg->told_wait), "%s", wait ? wait : "");
-	return !wait;
+	snprintf(told, RG_WHY_MAX, "%s", wait ? wait : "");
+	return wait != NULL;
 }
 
 uint32_t rg_unseen_services(const struct rg *rg)
@@ -55,7 +51,7 @@ uint32_t rg_unseen_services(const struct rg *rg)
 		const struct rg_node *n = rg_node_find(&rg->cluster, id);
 		uint64_t left = rg->fence->nodes[i]->left;
 		/* A state file may be old, or name only the failed one of a node's services. */
-		bool known = (n && (n->ready || n->lost)) || (left && rg_left_is_known(rg, id, left));
+		bool known = (n && (n->ready || n->lost)) || (left && left == rg_left_digest(rg, id));
 
 		/* The end of maintenance mode surveys every member, but passes over a drained node that seems to own nothing. */
 		if (rg->cluster.maintenance && n && n->present)
@@ -147,12 +143,8 @@ static bool waits_for_conf(struct rg *rg)
 	char what[RG_WHY_MAX] = "", why[RG_WHY_MAX + 16];
 	bool waits = rg_conf_wait(rg, what);
 
-	if (waits && strcmp(what, rg->told_conf_wait) != 0) {
-		snprintf(why, sizeof(why), "it waits for %s", what);
-		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", why);
-	}
-	memcpy(rg->told_conf_wait, what, sizeof(what));
-	return waits;
+	snprintf(why, sizeof(why), "it waits for %s", what);
+	return tell_wait(rg, rg->told_conf_wait, waits ? why : NULL);
 }
 
 /* Another node of the cluster that has not sent the records on its disk; 0: there is none. */
@@ -223,8 +215,9 @@ static bool keeps(const struct rg *rg, const struct rg_svc *s)
  */
 void rg_say_ready(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_READY, NULL);
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	struct clu_buf lists = CLU_BUF_INIT;
 
 	if (!rg->admitted || !rg->cluster.rm)
 		return;
@@ -232,39 +225,31 @@ void rg_say_ready(struct rg *rg)
 	time_agreement(rg);
 	if (!rg->local_quorate)
 		rg->decisions_ms = 0;
-	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
+	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || tell_wait(rg, rg->told_wait, fence_wait(rg)))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_probes_pending(rg) || rg->answers_under_way || rg_hands_off(&rg->cluster) ||
 		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) ||
 		waits_for_decisions(rg))
 		return;
-	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;
 	m.number = rg->cluster.survey;
-	m.failed = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.failed));
-	if (!m.failed) {
-		rg->error = -ENOMEM;
-		return;
-	}
-	m.inherits = m.failed + rg->cluster.n_svcs;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (s->local->init_failed && !s->gone)
-			m.failed[m.n_failed++] = s->name;
+			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, failed), s->name);
 		if (keeps(rg, s))
-			m.inherits[m.n_inherits++] = s->name;
+			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, inherits), s->name);
 	}
 	rg->ready_sent = true;
-	rg_send(rg, &m);
-	free(m.failed);
+	rg_send_with(rg, &m, &lists);
 }
 
 /* At the start of a cluster, members that are just getting ready are waited for: services then begin where they belong. */
 void rg_say_go(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_GO, NULL);
 
 	if (rg->cluster.go || !rg->admitted || !rg_may_start(&rg->cluster) || !rg_all_told(rg)) {
 		rg->go_since_ms = 0;
@@ -275,7 +260,6 @@ void rg_say_go(struct rg *rg)
 	if (rg->now_ms < rg->go_since_ms + RG_SETTLE_MS)
 		return;
 	rg->go_since_ms = rg->now_ms;
-	m.kind = RG_M_GO;
 	rg_send(rg, &m);
 }
 

@@ -6,14 +6,12 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "clu_state_file.h"
 #include "rg_report_priv.h"
 
 #define HEAD "hawser history 1\n"
-#define STORE_ID (1ull << 62) /* rg_state_file.c counts its own from 1 */
 #define COUNT_MS 5000u /* what changes without a transition is noticed so soon */
 #define QUIET_MS 10000u /* no write competes with a failover for the disk */
 #define PERIOD_MS 600000u
@@ -21,32 +19,24 @@
 
 /* ---- as bytes ---- */
 
-static int pack(const struct rg *rg, struct clu_buf *ret)
+/* Appends an RgRecord. */
+static void pack(const struct rg *rg, struct clu_buf *ret)
 {
-	struct rg_told_moves moves;
-	bool good = rg_moves_save(rg, &moves);
+	struct rg_told_moves moves = rg_moves_to_tell(rg);
+	Hawser__RgRecord all = HAWSER__RG_RECORD__INIT;
 
-	clu_buf_str(ret, HEAD);
-	for (unsigned i = 0; i < rg->cluster.n_svcs && good; i++) {
-		const struct rg_svc *s = rg->cluster.svcs[i];
-		Hawser__RgServiceState one = HAWSER__RG_SERVICE_STATE__INIT, *list = &one;
-		Hawser__RgRecord all = HAWSER__RG_RECORD__INIT;
-		Hawser__RgUptime uptime;
+	all.saved_us = rg->wall_us;
+	clu_pb_pack(ret, &all.base);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		Hawser__RgServiceState one = HAWSER__RG_SERVICE_STATE__INIT;
+		struct clu_buf lists = CLU_BUF_INIT;
 
-		if (s->gone)
+		if (rg->cluster.svcs[i]->gone)
 			continue;
-		one.name = (char *)s->name;
-		one.uptime = &uptime;
-		rg_record_uptime(rg, s, &uptime);
-		rg_moves_put(rg, s, &moves, &one);
-		all.saved_us = rg->wall_us;
-		all.services = &list;
-		all.n_services = 1;
-		rg_pack(&all.base, ret);
+		one.name = rg->cluster.svcs[i]->name;
+		rg_record_pack(rg, rg->cluster.svcs[i], &moves, &lists);
+		clu_pb_add(ret, CLU_PB_FIELD(rg_record, services), &one.base, &lists);
 	}
-	free(moves.items);
-	free(moves.list);
-	return good ? ret->error : -ENOMEM;
 }
 
 Hawser__RgRecord *rg_record_unpack(const void *data, size_t len)
@@ -56,18 +46,16 @@ Hawser__RgRecord *rg_record_unpack(const void *data, size_t len)
 
 int rg_record_check(const void *data, size_t len)
 {
-	Hawser__RgRecord *all = rg_record_unpack(data, len);
-
-	if (!all)
-		return -EBADMSG;
-	hawser__rg_record__free_unpacked(all, NULL);
-	return 0;
+	return rg_file_check(HEAD, &hawser__rg_record__descriptor, data, len);
 }
 
 void rg_record_set_aside(struct rg *rg)
 {
-	if (!rg->record.former.len && rg->cluster.rm && pack(rg, &rg->record.former) < 0)
-		rg->error = -ENOMEM;
+	if (rg->record.former.len || !rg->cluster.rm)
+		return;
+	clu_buf_str(&rg->record.former, HEAD);
+	pack(rg, &rg->record.former);
+	rg->error = rg->record.former.error ? -ENOMEM : rg->error;
 }
 
 static void merge_former(struct rg *rg)
@@ -99,15 +87,13 @@ static void merge_former(struct rg *rg)
 
 static void store(struct rg *rg)
 {
-	struct rg_record *r = &rg->record;
 	struct clu_buf file = CLU_BUF_INIT;
 
-	if (pack(rg, &file) < 0)
-		file.error = -ENOMEM;
-	clu_state_file_store(rg->out, STORE_ID, rg->opt.history_path, &file, 0600, &rg->error);
-	r->storing = true;
-	r->stored_ms = rg->now_ms;
-	r->changed_ms = 0;
+	pack(rg, &file);
+	rg_file_set(rg, RG_FILE_HISTORY, HEAD, &file);
+	clu_buf_free(&file);
+	rg->record.stored_ms = rg->now_ms;
+	rg->record.changed_ms = 0;
 }
 
 static bool may_store(const struct rg *rg)
@@ -131,7 +117,7 @@ void rg_record_act(struct rg *rg)
 		rg_record_count(rg, rg->cluster.svcs[i]);
 	if (!r->stored_ms)
 		r->stored_ms = rg->now_ms;
-	if (may_store(rg) && !r->storing && !r->flush_by_ms &&
+	if (may_store(rg) && !r->flush_by_ms &&
 		((r->changed_ms && rg->now_ms >= r->changed_ms + QUIET_MS) || rg->now_ms >= r->stored_ms + PERIOD_MS))
 		store(rg);
 }
@@ -142,31 +128,16 @@ bool rg_record_flushed(struct rg *rg)
 
 	if (!may_store(rg))
 		return true;
-	if (!r->flush_by_ms)
+	if (!r->flush_by_ms) {
 		r->flush_by_ms = rg->now_ms + FLUSH_MS;
-	if (!r->storing && !r->flushing) {
+		rg->files[RG_FILE_HISTORY].retry_ms = 0;
 		store(rg);
-		r->flushing = true;
+		rg_files_act(rg);
 	}
-	return !r->storing || rg->now_ms >= r->flush_by_ms;
+	return rg_file_durable(rg, RG_FILE_HISTORY) != -EINPROGRESS || rg->now_ms >= r->flush_by_ms;
 }
 
 uint64_t rg_record_deadline(const struct rg *rg)
 {
-	return rg->record.storing && rg->record.flush_by_ms > rg->now_ms ? rg->record.flush_by_ms : CLU_NEVER;
-}
-
-bool rg_record_stored(struct rg *rg, const struct clu_stored *st)
-{
-	char why[RG_WHY_MAX];
-
-	if (st->id != STORE_ID)
-		return false;
-	rg->record.storing = false;
-	if (st->result == 0)
-		return true;
-	snprintf(why, sizeof(why), "the history of the services cannot be saved: %s; repair the file system, it is tried again",
-		strerror(-st->result));
-	clu_out_note(rg->out, CLU_WARNING, "rg.history", rg->opt.history_path, "", "failed", why, NULL);
-	return true;
+	return !rg->exiting && rg->record.flush_by_ms > rg->now_ms ? rg->record.flush_by_ms : CLU_NEVER;
 }

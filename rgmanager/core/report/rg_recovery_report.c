@@ -30,10 +30,8 @@ static void ask_fenced(struct rg *rg, const struct rg_svc *s)
 
 static void send_elapsed(struct rg *rg, struct rg_svc *s)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_ELAPSED, s);
 
-	m.kind = RG_M_ELAPSED;
-	m.svc = s->name;
 	m.txn = s->txn;
 	rg_send(rg, &m);
 }

@@ -71,16 +71,14 @@ uint64_t rg_go_deadline(const struct rg *rg);
 void rg_record_set_aside(struct rg *rg); /* before a snapshot replaces the services */
 void rg_record_act(struct rg *rg);
 uint64_t rg_record_deadline(const struct rg *rg);
-bool rg_record_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
 
 /* rg_recovery_report.c */
 void rg_say_recoveries(struct rg *rg);
 uint64_t rg_recovery_deadline(const struct rg *rg);
 
 /* rg_resources.c */
-/* Appends the resources of the service to room, which has space for `left` more. */
-void rg_resources_list(const struct rg *rg, const struct rg_svc *s, Hawser__RgAvailability *o, Hawser__RgResource *room,
-	unsigned left);
+/* Appends the service's resources to an RgAvailability, and takes their number from *room. false: the room has run out. */
+bool rg_resources_list(const struct rg *rg, const struct rg_svc *s, unsigned *room, struct clu_buf *ret);
 
 /* rg_retry.c */
 void rg_retry_link_back(struct rg *rg, uint64_t down_ms);

@@ -6,15 +6,6 @@
 #include "rg_report.h"
 #include "rg_require.h"
 
-struct rg_slow_word {
-	Hawser__RgSlow m, *p; /* p: &m */
-};
-
-struct rg_resources_word {
-	Hawser__RgResourceStates items[RG_MAX_TOLD_TREES], *list[RG_MAX_TOLD_TREES];
-	uint8_t states[RG_MAX_TOLD_TREES][RG_MAX_TOLD_RESOURCES];
-};
-
 /* rg_answers_report.c */
 void rg_say_answers(struct rg *rg, bool checks); /* checks: this node makes preflight checks */
 bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q); /* a service here explains the answer */
@@ -38,14 +29,15 @@ bool rg_probes_pending(const struct rg *rg); /* one of them has no result yet */
 bool rg_record_flushed(struct rg *rg); /* begins the last write; true: the daemon may end */
 
 /* rg_resources.c */
-void rg_resources_here(const struct rg *rg, struct rg_resources_word *ret, Hawser__RgMessage *m);
+void rg_resources_here(const struct rg *rg, struct clu_buf *ret); /* appends to an RgMessage */
 void rg_apply_resources(struct rg *rg, const Hawser__RgMessage *m);
 
 /* rg_slow.c */
-unsigned rg_slow_here(struct rg *rg, struct rg_slow_word *room, unsigned max);
+void rg_slow_here(const struct rg *rg, struct clu_buf *ret); /* appends to an RgMessage */
 void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 
 /* rg_state_file.c */
+int rg_file_check(const char *head, const ProtobufCMessageDescriptor *type, const void *data, size_t len); /* 0 or -EBADMSG */
 void rg_file_init(struct rg *rg, enum rg_file_id id, const char *path, const void *data, size_t len);
 void rg_file_set(struct rg *rg, enum rg_file_id id, const char *head, const struct clu_buf *body); /* empty: no new file */
 

@@ -3,8 +3,6 @@
  * The state of each resource, for clustat. Mostly it follows from the service's state. Where it does not, only the node
  * that runs the service knows, and its heartbeat (rg_alive.c) tells the others.
  */
-#include <errno.h>
-
 #include "rg_report_priv.h"
 
 #define OUTDATED_MS 20000u
@@ -22,7 +20,7 @@ static const char *const names[NSHOWN] = { "unknown", "stopped", "starting", "st
 
 static enum shown state_here(const struct rg_local *l, const struct rg_inst *i)
 {
-	const struct rg_step *st = l->op.kind && l->op.child ? &l->op.plan.steps[l->op.at] : NULL;
+	const struct rg_step *st = rg_running_step(&l->op);
 
 	if (st && st->inst == i && (st->kind == RG_STEP_START || st->kind == RG_STEP_STOP))
 		return st->kind == RG_STEP_START ? STARTING : STOPPING;
@@ -55,24 +53,24 @@ static bool speaks_for(const struct rg *rg, const struct rg_svc *s)
 	return s->local->active && (s->owner == rg->self || (s->state == RG_FAILED && s->last_owner == rg->self));
 }
 
-void rg_resources_here(const struct rg *rg, struct rg_resources_word *ret, Hawser__RgMessage *m)
+void rg_resources_here(const struct rg *rg, struct clu_buf *ret)
 {
-	m->resources = ret->list;
-	for (unsigned k = 0; k < rg->cluster.n_svcs && m->n_resources < RG_MAX_TOLD_TREES; k++) {
+	for (unsigned k = 0, n = 0; k < rg->cluster.n_svcs && n < RG_MAX_TOLD_TREES; k++) {
 		struct rg_svc *s = rg->cluster.svcs[k];
-		Hawser__RgResourceStates *o = &ret->items[m->n_resources];
+		Hawser__RgResourceStates o = HAWSER__RG_RESOURCE_STATES__INIT;
 		struct rg_inst *tree = s->local->tree;
+		uint8_t states[RG_MAX_TOLD_RESOURCES];
 
 		if (implied(s) != UNKNOWN || !speaks_for(rg, s))
 			continue;
-		hawser__rg_resource_states__init(o);
-		o->svc = s->name;
-		o->txn = s->txn;
-		o->tree = tree_hash(tree);
-		o->states.data = ret->states[m->n_resources];
-		for (struct rg_inst *i = tree; i && o->states.len < RG_MAX_TOLD_RESOURCES; i = rg_inst_walk(tree, i))
-			o->states.data[o->states.len++] = (uint8_t)state_here(s->local, i);
-		ret->list[m->n_resources++] = o;
+		o.svc = s->name;
+		o.txn = s->txn;
+		o.tree = tree_hash(tree);
+		o.states.data = states;
+		for (struct rg_inst *i = tree; i && o.states.len < RG_MAX_TOLD_RESOURCES; i = rg_inst_walk(tree, i))
+			states[o.states.len++] = (uint8_t)state_here(s->local, i);
+		clu_pb_add(ret, CLU_PB_FIELD(rg_message, resources), &o.base, NULL);
+		n++;
 	}
 }
 
@@ -91,28 +89,23 @@ void rg_apply_resources(struct rg *rg, const Hawser__RgMessage *m)
 	}
 }
 
-void rg_resources_list(const struct rg *rg, const struct rg_svc *s, Hawser__RgAvailability *o, Hawser__RgResource *room,
-	unsigned left)
+bool rg_resources_list(const struct rg *rg, const struct rg_svc *s, unsigned *room, struct clu_buf *ret)
 {
 	const struct rg_local *l = s->local;
 	bool heard = l->heard.txn == s->txn && rg->now_ms < l->heard.at_ms + OUTDATED_MS && l->heard.tree == tree_hash(l->tree);
-	unsigned nth = 1;
+	struct rg_inst *i = l->tree;
 
-	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i), nth++) {
+	for (unsigned nth = 0; i && *room; i = rg_inst_walk(l->tree, i), nth++, --*room) {
 		enum shown state = speaks_for(rg, s) ? state_here(l, i) : implied(s);
-		Hawser__RgResource *r = &room[o->n_resources];
+		Hawser__RgResource r = HAWSER__RG_RESOURCE__INIT;
 
-		if (o->n_resources == left) {
-			o->cut = true;
-			return;
-		}
-		if (state == UNKNOWN && heard && nth <= RG_MAX_TOLD_RESOURCES)
-			state = l->heard.states[nth - 1];
-		hawser__rg_resource__init(r);
-		r->key = i->key;
-		r->state = (char *)names[state];
+		if (state == UNKNOWN && heard && nth < RG_MAX_TOLD_RESOURCES)
+			state = l->heard.states[nth];
+		r.key = i->key;
+		r.state = (char *)names[state];
 		for (const struct rg_inst *up = i->parent; up; up = up->parent)
-			r->depth++;
-		o->resources[o->n_resources++] = r;
+			r.depth++;
+		clu_pb_add(ret, CLU_PB_FIELD(rg_availability, resources), &r.base, NULL);
 	}
+	return !i;
 }

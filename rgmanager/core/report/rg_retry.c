@@ -38,11 +38,9 @@ static const char *new_chance(const struct rg *rg, const struct rg_svc *s)
 
 static void send_retry(struct rg *rg, struct rg_svc *s, const char *why)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_RETRY, s);
 
 	s->local->retry.not_before_ms = rg->now_ms + RG_RETRY_PAUSE_MS;
-	m.kind = RG_M_RETRY;
-	m.svc = s->name;
 	m.why = (char *)why;
 	rg_send(rg, &m);
 }

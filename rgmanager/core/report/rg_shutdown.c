@@ -102,7 +102,7 @@ static bool all_have_kept(const struct rg *rg, bool *ret_stays)
  */
 static bool others_know(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_LEAVING, NULL);
 	bool stays, all = all_have_kept(rg, &stays);
 
 	if (!rg_left_by(rg, rg->self))
@@ -114,7 +114,6 @@ static bool others_know(struct rg *rg)
 	if (rg->kept.n || !leaves_frozen(rg))
 		return true;
 	if (!rg->stop_asked) {
-		m.kind = RG_M_LEAVING;
 		m.stops_frozen = true;
 		rg_send(rg, &m);
 	}
@@ -129,7 +128,7 @@ uint64_t rg_shutdown_deadline(const struct rg *rg)
 
 void rg_say_leaving(struct rg *rg)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_LEAVING, NULL);
 	struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 	bool hands_over;
 
@@ -138,7 +137,6 @@ void rg_say_leaving(struct rg *rg)
 		return;
 	if (rg->admitted && (!me || !me->leaving)) {
 		if (!rg->leave_asked) {
-			m.kind = RG_M_LEAVING;
 			rg_send(rg, &m);
 		}
 		rg->leave_asked = true;

@@ -10,29 +10,26 @@
 #include "rg_report_priv.h"
 
 #define SLOW_MS 4000u
+#define MAX_SLOW 32u /* agents in one heartbeat */
 #define OUTDATED_MS 20000u
 
-unsigned rg_slow_here(struct rg *rg, struct rg_slow_word *room, unsigned max)
+void rg_slow_here(const struct rg *rg, struct clu_buf *ret)
 {
-	unsigned n = 0;
-
-	for (unsigned i = 0; i < rg->cluster.n_svcs && n < max; i++) {
+	for (unsigned i = 0, n = 0; i < rg->cluster.n_svcs && n < MAX_SLOW; i++) {
 		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
-		const struct rg_step *st = op->kind && op->child ? &op->plan.steps[op->at] : NULL;
-		Hawser__RgSlow *m = &room[n].m;
+		const struct rg_step *st = rg_running_step(op);
+		Hawser__RgSlow m = HAWSER__RG_SLOW__INIT;
 
 		if (!st || st->action < 0 || rg->now_ms < op->ran_ms + SLOW_MS)
 			continue;
-		hawser__rg_slow__init(m);
-		m->svc = rg->cluster.svcs[i]->name;
-		m->agent = (char *)st->inst->key;
-		m->action = (char *)st->inst->actions[st->action].name;
-		m->ran_ms = (uint32_t)(rg->now_ms - op->ran_ms);
-		m->limit_ms = rg_agent_deadline_ms(st->inst, &st->inst->actions[st->action], st->kind == RG_STEP_CHECK);
-		room[n].p = m;
+		m.svc = rg->cluster.svcs[i]->name;
+		m.agent = st->inst->key;
+		m.action = st->inst->actions[st->action].name;
+		m.ran_ms = (uint32_t)(rg->now_ms - op->ran_ms);
+		m.limit_ms = rg_agent_deadline_ms(st->inst, &st->inst->actions[st->action], st->kind == RG_STEP_CHECK);
+		clu_pb_add(ret, CLU_PB_FIELD(rg_message, slow), &m.base, NULL);
 		n++;
 	}
-	return n;
 }
 
 static bool resource_is_down(const char *action)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_state_file.h"
 #include "rg_report_priv.h"
 
 #define FIRST_PAUSE_MS 1000u
@@ -16,7 +17,18 @@ static const struct {
 	[RG_FILE_LEDGER] = { "rg.left_failed", "which resources the nodes without rgmanager hold", 0600 },
 	[RG_FILE_LEFT] = { "rg.left_failed", "what runs where no rgmanager looks after it", 0644 },
 	[RG_FILE_DECISIONS] = { "rg.decision", "which services are disabled or frozen", 0600 },
+	[RG_FILE_HISTORY] = { "rg.history", "the history of the services", 0600 },
 };
+
+int rg_file_check(const char *head, const ProtobufCMessageDescriptor *type, const void *data, size_t len)
+{
+	ProtobufCMessage *m = clu_state_file_unpack(head, type, data, len);
+
+	if (!m)
+		return -EBADMSG;
+	protobuf_c_message_free_unpacked(m, NULL);
+	return 0;
+}
 
 void rg_file_init(struct rg *rg, enum rg_file_id id, const char *path, const void *data, size_t len)
 {
@@ -86,8 +98,8 @@ void rg_file_stored(struct rg *rg, const struct clu_stored *st)
 	f->retry_ms = rg->now_ms + f->pause_ms;
 	snprintf(why, sizeof(why), "cannot record %s: %s; repair the file system, it is tried again", kinds[id].subject,
 		strerror(-st->result));
-	clu_out_note(rg->out, CLU_ERR, kinds[id].event, f->path, "", "failed", why, "error=%d again_ms=%u", st->result,
-		f->pause_ms);
+	clu_out_note(rg->out, id == RG_FILE_HISTORY ? CLU_WARNING : CLU_ERR, kinds[id].event, f->path, "", "failed", why,
+		"error=%d again_ms=%u", st->result, f->pause_ms);
 }
 
 int rg_file_durable(const struct rg *rg, enum rg_file_id id)

@@ -132,14 +132,13 @@ static bool maintenance_ends(const struct rg *rg)
 
 static void send_report(struct rg *rg, uint32_t asker)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_APPLIED, NULL);
 	struct report r = { .progress = DONE };
 
 	if (maintenance_ends(rg))
 		raise_to(&r, APPLYING);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && !maintenance_ends(rg); i++)
 		report_service(rg, rg->cluster.svcs[i], &r);
-	m.kind = RG_M_APPLIED;
 	m.code = r.progress;
 	m.nodeid = asker;
 	m.outdated = r.outdated;

@@ -12,37 +12,33 @@
 
 #define MAX_ROUNDS 64u /* a service that goes round for ever does so in the answer, too */
 
-static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
+static void *duplicate(struct rg *c, const void *data, size_t len)
+{
+	void *copy = len ? malloc(len) : NULL;
+
+	if (len && !copy)
+		c->error = -ENOMEM;
+	return copy ? memcpy(copy, data, len) : NULL;
+}
+
+static void copy_service(struct rg *c, const struct rg_svc *s)
 {
 	struct rg_svc *n = rg_svc_add(c, s->name);
 	struct rg_local *local;
 
 	if (!n)
-		return NULL;
+		return;
 	local = n->local;
 	*n = *s;
 	n->local = local;
-	n->sync = s->sync ? malloc(sizeof(*s->sync)) : NULL;
-	if (n->sync)
-		*n->sync = *s->sync;
+	n->sync = duplicate(c, s->sync, s->sync ? sizeof(*s->sync) : 0);
+	n->obstacles = duplicate(c, s->obstacles, s->n_obstacles * sizeof(*s->obstacles));
+	n->lacks = duplicate(c, s->lacks, s->n_lacks * sizeof(*s->lacks));
 	n->start_failures = NULL;
 	n->n_start_failures = 0;
-	n->obstacles = NULL;
-	n->n_obstacles = 0;
-	for (unsigned i = 0; i < s->n_obstacles && !c->error; i++)
-		c->error = rg_obstacle_set(n, &s->obstacles[i]);
-	n->lacks = s->n_lacks ? calloc(s->n_lacks, sizeof(*s->lacks)) : NULL;
-	if ((s->n_lacks && !n->lacks) || (s->sync && !n->sync)) {
-		n->n_lacks = 0;
-		c->error = -ENOMEM;
-		return NULL;
-	}
-	if (s->n_lacks)
-		memcpy(n->lacks, s->lacks, s->n_lacks * sizeof(*s->lacks));
-	return n;
 }
 
-static struct rg *copy_free(struct rg *c)
+struct rg *rg_dry_free(struct rg *c)
 {
 	/* All else is the original's, or stays empty. */
 	rg_svcs_free(c);
@@ -61,7 +57,8 @@ static struct rg *copy_new(const struct rg *rg)
 	c->cluster.svcs = NULL;
 	c->cluster.n_svcs = c->cluster.room_svcs = 0;
 	c->cluster.by_name = NULL;
-	c->cluster.claims = (struct rg_entries){ 0 };
+	c->cluster.claims.list = duplicate(c, c->cluster.claims.list, c->cluster.claims.n * sizeof(struct rg_entry));
+	c->cluster.claims.n = c->cluster.claims.list ? c->cluster.claims.n : 0;
 	c->conf = NULL;
 	c->fence = NULL;
 	memset(c->files, 0, sizeof(c->files));
@@ -73,13 +70,8 @@ static struct rg *copy_new(const struct rg *rg)
 	c->n_tickets = 0;
 	c->out = clu_out_new();
 	for (unsigned i = 0; i < rg->cluster.n_svcs && c->out && !c->error; i++)
-		(void)copy_service(c, rg->cluster.svcs[i]);
-	for (unsigned i = 0; i < rg->cluster.claims.n && !c->error; i++) {
-		const struct rg_entry *e = &rg->cluster.claims.list[i];
-
-		c->error = rg_claims_add(&c->cluster.claims, e->identity, e->svc, e->nodeid, e->since);
-	}
-	return c->out && !c->error ? c : copy_free(c);
+		copy_service(c, rg->cluster.svcs[i]);
+	return c->out && !c->error ? c : rg_dry_free(c);
 }
 
 static bool can_migrate(const struct rg *rg, const char *svc)
@@ -102,20 +94,18 @@ static enum rg_outcome outcome(const struct rg *rg, const struct rg_svc *s)
 	return s->state == RG_STARTED && s->req_verb == RG_V_CONVALESCE ? RG_O_WHOLE : RG_NOUTCOMES;
 }
 
-static bool all_end_well(const struct rg *rg, struct rg *c)
+bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 {
 	bool any = false;
 
 	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
 		struct rg_svc *s = c->cluster.svcs[i];
 		const struct rg_node *owner = rg_node_find(&c->cluster, s->owner);
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
 		m.code = outcome(rg, s);
 		if (m.code == RG_NOUTCOMES || !owner || !owner->present)
 			continue;
-		m.kind = RG_M_RESULT;
-		m.svc = s->name;
 		m.txn = s->txn;
 		if (m.code == RG_O_RUN_REFUSED)
 			m.why = (char *)"only services of one resource with a migrate action can migrate";
@@ -209,21 +199,24 @@ void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)
 	m->number = 1;
 	rg_apply(c, c->self, m);
 	rg_evaluate(c);
-	for (unsigned i = 0; i < MAX_ROUNDS && (all_end_well(rg, c) || copies_catch_up(rg, c)); i++)
+	for (unsigned i = 0; i < MAX_ROUNDS && (rg_dry_all_end_well(rg, c) || copies_catch_up(rg, c)); i++)
 		rg_evaluate(c);
 	forget_others(rg, c, m->svc);
 	reply(rg, c, client, m->svc);
 	rg->error = c->error ? c->error : rg->error;
-	copy_free(c);
+	rg_dry_free(c);
 }
 
 /* ---- the loss of a node ---- */
 
-static void lose(struct rg *c, uint32_t nodeid)
+struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid)
 {
 	const struct clu_member_left left = { nodeid, CLU_LEFT_NODE };
 	Hawser__RgMessage quorum = HAWSER__RG_MESSAGE__INIT, fenced = HAWSER__RG_MESSAGE__INIT;
+	struct rg *c = copy_new(rg);
 
+	if (!c)
+		return NULL;
 	rg_on_view(c, &(struct clu_view){ .left = &left, .n_left = 1 });
 	rg_evaluate(c);
 	quorum.kind = RG_M_QUORUM;
@@ -237,55 +230,7 @@ static void lose(struct rg *c, uint32_t nodeid)
 		if (rg_apply(c, c->cluster.nodes[i].nodeid, &quorum))
 			(void)rg_apply(c, c->cluster.nodes[i].nodeid, &fenced);
 	rg_evaluate(c);
-}
-
-struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid)
-{
-	struct rg *c = copy_new(rg);
-
-	if (c)
-		lose(c, nodeid);
 	return c;
-}
-
-bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
-{
-	return all_end_well(rg, c);
-}
-
-void rg_dry_free(struct rg *c)
-{
-	copy_free(c);
-}
-
-static uint32_t survives_on(const struct rg_cluster *c, const struct rg_svc *was, uint32_t lost)
-{
-	struct rg_targets all = { .svc = { rg_svc_find(c, was->name) }, .n = 1 };
-
-	if (rg_pool_name(was) && !rg_pool(c, rg_pool_name(was), &all))
-		return 0;
-	for (unsigned i = 0; i < all.n; i++)
-		if (all.svc[i] && all.svc[i]->state == RG_STARTED && all.svc[i]->owner != lost)
-			return all.svc[i]->owner;
-	return 0;
-}
-
-int rg_dry_loss(const struct rg *rg, uint32_t nodeid, rg_dry_loss_fn *see, void *ctx)
-{
-	struct rg *c = copy_new(rg);
-	int r;
-
-	if (!c)
-		return -ENOMEM;
-	lose(c, nodeid);
-	for (unsigned i = 0; i < MAX_ROUNDS && all_end_well(rg, c); i++)
-		rg_evaluate(c);
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !c->error; i++)
-		if (rg->cluster.svcs[i]->state == RG_STARTED)
-			see(ctx, rg->cluster.svcs[i], survives_on(&c->cluster, rg->cluster.svcs[i], nodeid));
-	r = c->error;
-	copy_free(c);
-	return r;
 }
 
 /* ---- maintenance mode ---- */
@@ -352,11 +297,11 @@ void rg_dry_maintenance(struct rg *rg, uint64_t client, bool on)
 	rm.maintenance = on;
 	c->cluster.rm = &rm;
 	rg_evaluate(c);
-	for (unsigned i = 0; i < MAX_ROUNDS && (all_end_well(rg, c) || members_answer(c, names)); i++)
+	for (unsigned i = 0; i < MAX_ROUNDS && (rg_dry_all_end_well(rg, c) || members_answer(c, names)); i++)
 		rg_evaluate(c);
 	forget_others(rg, c, "");
 	reply_maintenance(rg, c, client, on);
 	rg->error = c->error ? c->error : rg->error;
-	copy_free(c);
+	rg_dry_free(c);
 	free(names);
 }

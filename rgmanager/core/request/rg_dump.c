@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The state for people: a dump, and what clustat shows. */
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "rg_request_priv.h"
@@ -105,114 +103,80 @@ void rg_dump(const void *core, struct clu_buf *ret)
 		rg->stats.stale_results, rg->stats.ignored, rg->stats.bad_messages);
 }
 
+static void add_node(const struct rg *rg, uint32_t nodeid, const char *conf_name, struct clu_buf *ret)
+{
+	const struct rg_node *node = rg_node_find(&rg->cluster, nodeid);
+	Hawser__RgNodeInfo o = HAWSER__RG_NODE_INFO__INIT;
+
+	o.nodeid = nodeid;
+	o.name = (char *)(conf_name ? conf_name : rg_node_name(rg, nodeid));
+	o.configured = conf_name != NULL;
+	o.local = nodeid == rg->self;
+	o.online = rg_ids_has(&rg->up, nodeid) && !rg->corosync_gone;
+	o.rgmanager = o.online && (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
+	o.drained = node && node->drained;
+	o.lost = node && node->lost;
+	clu_pb_add(ret, CLU_PB_FIELD(rg_status, nodes), &o.base, NULL);
+}
+
 /* Nodes of cluster.conf by id, then those that only the cluster knows. */
-static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgNodeInfo **list)
+static void add_nodes(const struct rg *rg, struct clu_buf *ret)
 {
 	struct clu_conf_node conf[RG_MAX_NODES];
-	unsigned n_conf = rg->cluster.rm ? clu_conf_nodes(rg->cluster.rm->conf, conf, RG_MAX_NODES) : 0, n = 0;
-	uint32_t last = 0;
+	unsigned n = rg->cluster.rm ? clu_conf_nodes(rg->cluster.rm->conf, conf, RG_MAX_NODES) : 0;
+	struct rg_ids others = rg->up;
 
-	for (unsigned k = 0; k < n_conf; k++) {
+	for (uint32_t last = 0;;) {
 		const struct clu_conf_node *next = NULL;
 
-		for (unsigned i = 0; i < n_conf; i++)
+		for (unsigned i = 0; i < n; i++)
 			if (conf[i].nodeid > last && (!next || conf[i].nodeid < next->nodeid))
 				next = &conf[i];
 		if (!next)
 			break;
 		last = next->nodeid;
-		hawser__rg_node_info__init(&infos[n]);
-		infos[n].nodeid = next->nodeid;
-		infos[n].name = (char *)next->name;
-		infos[n++].configured = true;
+		add_node(rg, last, next->name, ret);
+		rg_ids_del(&others, last);
 	}
-	for (unsigned i = 0; i < rg->up.n && n < 2 * RG_MAX_NODES; i++) {
-		bool known = false;
-
-		for (unsigned k = 0; k < n; k++)
-			known = known || infos[k].nodeid == rg->up.id[i];
-		if (known)
-			continue;
-		hawser__rg_node_info__init(&infos[n]);
-		infos[n].nodeid = rg->up.id[i];
-		infos[n++].name = (char *)rg_node_name(rg, rg->up.id[i]);
-	}
-	for (unsigned i = 0; i < n; i++) {
-		const struct rg_node *node = rg_node_find(&rg->cluster, infos[i].nodeid);
-
-		infos[i].local = infos[i].nodeid == rg->self;
-		infos[i].online = rg_ids_has(&rg->up, infos[i].nodeid) && !rg->corosync_gone;
-		infos[i].rgmanager = infos[i].online &&
-				     (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
-		infos[i].drained = rg_is_drained(&rg->cluster, infos[i].nodeid);
-		infos[i].lost = node && node->lost;
-		list[i] = &infos[i];
-	}
-	return n;
+	for (unsigned i = 0; i < others.n; i++)
+		add_node(rg, others.id[i], NULL, ret);
 }
 
-static void fill_left_at(struct rg *rg, struct rg_ids nodes, Hawser__RgServiceInfo *o)
-{
-	o->left_at = nodes.n ? malloc(sizeof(nodes.id)) : NULL;
-	o->n_left_at = o->left_at ? nodes.n : 0;
-	if (o->left_at)
-		memcpy(o->left_at, nodes.id, sizeof(nodes.id));
-	else if (nodes.n)
-		rg->error = -ENOMEM;
-}
-
-static void take_remedy(const struct clu_remedy *r, Hawser__RgServiceInfo *o)
-{
-	o->remedy = r->text.data ? r->text.data : (char *)"";
-	o->remedy_verb = (char *)clu_verb_name(r->verb);
-	o->remedy_first = (char *)r->arguments[0];
-	o->remedy_second = (char *)r->arguments[1];
-}
+struct info {
+	Hawser__RgServiceInfo m;
+	struct rg_ids left_at;
+	struct clu_buf wait;
+	struct clu_remedy remedy;
+};
 
 /*
  * Frozen, and its node is no member: it is shown as stopped, though the state that all share says "started" until it is
  * unfrozen. A node that has left in order may still run it. True: told so.
  */
-static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
+static bool fill_frozen(const struct rg *rg, const struct rg_svc *s, struct info *o)
 {
 	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
-	struct clu_buf wait = CLU_BUF_INIT;
-	struct clu_remedy remedy = { 0 };
+	const char *node = rg_node_name(rg, s->owner);
 
-	if (s->state != RG_STARTED || !(s->flags & RG_FLAG_FROZEN) || s->noted || rg->corosync_gone ||
-		rg->cluster.maintenance || rg_ids_has(&rg->up, s->owner))
+	if (!rg_is_left_alone(s) || s->noted || rg->corosync_gone || rg->cluster.maintenance || rg_ids_has(&rg->up, s->owner))
 		return false;
 	if (owner && owner->left_behind) {
-		clu_buf_printf(&wait, "rgmanager to be started on %s: it may still run there", rg_node_name(rg, s->owner));
-		clu_remedy_add(&remedy, CLU_DO_FENCE, rg_node_name(rg, s->owner));
-		o->why = (char *)"it is frozen, and was left running on a node that has left the cluster";
-		fill_left_at(rg, (struct rg_ids){ 1, { s->owner } }, o);
+		clu_buf_printf(&o->wait, "rgmanager to be started on %s: it may still run there", node);
+		clu_remedy_add(&o->remedy, CLU_DO_FENCE, node);
+		o->m.why = (char *)"it is frozen, and was left running on a node that has left the cluster";
+		o->left_at = (struct rg_ids){ 1, { s->owner } };
 	} else {
-		clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
-		clu_remedy_add(&remedy, CLU_DO_UNFREEZE, s->name);
+		clu_buf_printf(&o->wait, "it to be unfrozen: it ran on %s, which is no member any more", node);
+		clu_remedy_add(&o->remedy, CLU_DO_UNFREEZE, s->name);
 	}
-	if (wait.error || remedy.text.error) {
-		clu_buf_free(&wait);
-		clu_buf_free(&remedy.text);
-		return false;
-	}
-	o->state = RG_STOPPED;
-	o->owner = 0;
-	o->last_owner = s->owner;
-	o->wait = wait.data;
-	take_remedy(&remedy, o);
+	o->m.state = RG_STOPPED;
+	o->m.owner = 0;
+	o->m.last_owner = s->owner;
 	return true;
 }
 
-void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
+static void fill_state(const struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
 {
-	struct clu_buf wait = CLU_BUF_INIT, decision = CLU_BUF_INIT;
-	struct clu_remedy remedy = { 0 };
-
-	hawser__rg_service_info__init(o);
-	o->has_reason = rg_decision_text(s, &decision);
-	o->decision = decision.data ? decision.data : (char *)"";
-	o->name = (char *)s->name;
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
 	o->state = rg_lacked_everywhere(&rg->cluster, s) && !rg_ledger_first(s, RG_UNPROVEN, 0) ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
@@ -226,52 +190,47 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && s->local->fault.len))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
-	if (rg_is_failed(s) || s->noted)
-		fill_left_at(rg, rg_ledger_nodes(s, RG_UNATTENDED), o);
-	else if (s->state == RG_DISABLED || s->state == RG_STOPPED)
-		fill_left_at(rg, rg_ledger_nodes(s, RG_UNPROVEN), o);
 	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
 	if (s->state == RG_STOPPED && !*o->replica_of && rg_failed_everywhere(s) && rg_start_failure_at(s, s->last_owner))
 		o->agent_error = (char *)rg_start_failure_at(s, s->last_owner);
-	if (fill_frozen(rg, s, o))
-		return;
-	if (rg_svc_waits(rg, s, &wait, &remedy)) {
-		o->wait = wait.data ? wait.data : (char *)"";
-		take_remedy(&remedy, o);
-		return;
-	}
-	clu_buf_free(&wait);
-	clu_buf_free(&remedy.text);
 }
 
-void rg_service_info_done(Hawser__RgServiceInfo *o)
+void rg_service_info(struct rg *rg, const struct rg_svc *s, const char *name, const ProtobufCFieldDescriptor *field,
+	struct clu_buf *ret)
 {
-	free(o->left_at);
-	if (*o->decision)
-		free(o->decision);
-	if (*o->wait)
-		free(o->wait);
-	if (*o->remedy)
-		free(o->remedy);
+	struct info o = { .m = HAWSER__RG_SERVICE_INFO__INIT };
+	struct clu_buf decision = CLU_BUF_INIT;
+
+	fill_state(rg, s, &o.m);
+	o.m.name = (char *)name;
+	o.m.has_reason = rg_decision_text(s, &decision);
+	o.m.decision = (char *)clu_buf_text(&decision);
+	if (rg_is_failed(s) || s->noted)
+		o.left_at = rg_ledger_nodes(s, RG_UNATTENDED);
+	else if (s->state == RG_DISABLED || s->state == RG_STOPPED)
+		o.left_at = rg_ledger_nodes(s, RG_UNPROVEN);
+	if (fill_frozen(rg, s, &o) || rg_svc_waits(rg, s, &o.wait, &o.remedy)) {
+		o.m.wait = (char *)clu_buf_text(&o.wait);
+		o.m.remedy = (char *)clu_buf_text(&o.remedy.text);
+		o.m.remedy_verb = (char *)clu_verb_name(o.remedy.verb);
+		o.m.remedy_first = (char *)o.remedy.arguments[0];
+		o.m.remedy_second = (char *)o.remedy.arguments[1];
+	}
+	o.m.left_at = o.left_at.id;
+	o.m.n_left_at = o.left_at.n;
+	clu_pb_add(ret, field, &o.m.base, NULL);
+	clu_buf_free(&decision);
+	clu_buf_free(&o.wait);
+	clu_buf_free(&o.remedy.text);
 }
 
 void rg_status(struct rg *rg, uint64_t client)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	Hawser__RgStatus st = HAWSER__RG_STATUS__INIT;
-	Hawser__RgNodeInfo nodes[2 * RG_MAX_NODES], *node_list[2 * RG_MAX_NODES];
-	Hawser__RgServiceInfo *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
-	Hawser__RgServiceInfo **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
-	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
-	struct clu_buf maintenance = CLU_BUF_INIT;
+	struct clu_buf maintenance = CLU_BUF_INIT, lists = CLU_BUF_INIT, answer = CLU_BUF_INIT;
 
-	if (!svcs || !svc_list) {
-		rg->error = -ENOMEM;
-		free(svcs);
-		free(svc_list);
-		return;
-	}
 	st.cluster = rg->cluster.rm ? (char *)clu_conf_cluster_name(rg->cluster.rm->conf) : (char *)"";
 	st.version = rg->cluster.version;
 	st.nodeid = rg->self;
@@ -281,23 +240,17 @@ void rg_status(struct rg *rg, uint64_t client)
 	rg_survey_text(rg, &maintenance);
 	st.maintenance = (char *)clu_buf_text(&maintenance);
 	st.ring_seq = rg->quorum_ring.seq;
-	st.joined = rg_takes_part(me);
-	st.n_nodes = fill_nodes(rg, nodes, node_list);
-	st.nodes = node_list;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->gone || rg->cluster.svcs[i]->state == RG_FAILED) {
-			rg_service_info(rg, rg->cluster.svcs[i], &svcs[st.n_services]);
-			svc_list[st.n_services] = &svcs[st.n_services];
-			st.n_services++;
-		}
-	st.services = svc_list;
+	st.joined = rg_takes_part(rg_node_find(&rg->cluster, rg->self));
+	add_nodes(rg, &lists);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone || s->state == RG_FAILED)
+			rg_service_info(rg, s, s->name, CLU_PB_FIELD(rg_status, services), &lists);
+	}
+	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, status), &st.base, &lists);
 	a.done = true;
-	a.status = &st;
 	rg->notice_due = true;
-	clu_out_reply_pb(rg->out, client, 0, &a.base);
-	for (size_t i = 0; i < st.n_services; i++)
-		rg_service_info_done(&svcs[i]);
+	rg_reply_with(rg, client, &a, &answer);
 	clu_buf_free(&maintenance);
-	free(svcs);
-	free(svc_list);
 }

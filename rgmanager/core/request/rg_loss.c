@@ -22,11 +22,6 @@ struct rg_losses {
 	} of[RG_MAX_NODES]; /* in the order of cluster.nodes */
 };
 
-struct fate {
-	Hawser__RgFate m;
-	struct clu_buf why;
-};
-
 void rg_losses_free(struct rg *rg)
 {
 	for (unsigned i = 0; rg->losses && i < RG_MAX_NODES; i++)
@@ -46,21 +41,19 @@ static const char *start_fault(const struct rg *rg, const struct rg_svc *was, ui
 	return fault ? fault : rg_refusal(was);
 }
 
-/* fates: in the order of the services. */
-static void fail_starts(const struct rg *rg, struct rg *c, struct fate *fates)
+/* whys: one for each service, in their order. */
+static void fail_starts(const struct rg *rg, struct rg *c, struct clu_buf *whys)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg_svc_find_at(&c->cluster, rg->cluster.svcs[i]->name, i);
 		const char *fault = s && s->state == RG_STARTING ? start_fault(rg, rg->cluster.svcs[i], s->owner) : NULL;
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
 		if (!fault)
 			continue;
-		if (!fates[i].why.len)
-			clu_buf_printf(&fates[i].why, "its start would fail on %s: %s", rg_node_name(rg, s->owner), fault);
-		m.kind = RG_M_RESULT;
+		if (!whys[i].len)
+			clu_buf_printf(&whys[i], "its start would fail on %s: %s", rg_node_name(rg, s->owner), fault);
 		m.code = RG_O_START_FAILED;
-		m.svc = s->name;
 		m.txn = s->txn;
 		m.why = (char *)fault;
 		rg_apply(c, s->owner, &m);
@@ -82,73 +75,75 @@ static bool has_member(const struct rg_cluster *c)
 	return false;
 }
 
-/* false: the loss does not concern the service. */
-static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was, uint32_t lost, struct fate *f)
+/* Appends the fate of the service to an RgAnswer, if the loss concerns it. */
+static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was, uint32_t lost, struct clu_buf *why,
+	struct clu_buf *ret)
 {
 	const struct rg_svc *s = rg_svc_find(&c->cluster, was->name);
 	uint32_t from = place_of(&rg->cluster, was), to = place_of(&c->cluster, s);
 	struct clu_buf wait = CLU_BUF_INIT;
 	struct clu_remedy remedy = { 0 };
+	Hawser__RgFate f = HAWSER__RG_FATE__INIT;
 	unsigned at = 0;
 
 	if (!s || from == to || (!from && !rg_is_spare(&rg->cluster, was)))
-		return false;
-	hawser__rg_fate__init(&f->m);
-	f->m.svc = (char *)was->name;
-	f->m.from = from;
-	f->m.to = to;
-	f->m.proven = rg_ids_has(&was->local->uptime.ran_on, to);
-	for (unsigned i = 0; to && i < s->n_obstacles && !f->why.len; i++)
+		return;
+	f.svc = (char *)was->name;
+	f.from = from;
+	f.to = to;
+	f.proven = rg_ids_has(&was->local->uptime.ran_on, to);
+	for (unsigned i = 0; to && i < s->n_obstacles && !why->len; i++)
 		if (s->obstacles[i].ability == RG_UNABLE && s->obstacles[i].nodeid != to)
-			clu_buf_printf(&f->why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),
+			clu_buf_printf(why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),
 				s->obstacles[i].why);
-	if (!to && !f->why.len) {
-		f->m.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
-				(!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));
+	if (!to && !why->len) {
+		f.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
+			     (!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));
 		if (s->flags & RG_FLAG_FROZEN)
-			clu_buf_str(&f->why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
+			clu_buf_str(why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
 		else if (!has_member(&c->cluster))
-			clu_buf_str(&f->why, "no other node runs rgmanager");
+			clu_buf_str(why, "no other node runs rgmanager");
 		else if (was->policy && was->policy->recovery != RG_MANUAL && rg_ends_with_node(&rg->cluster, was, lost))
-			clu_buf_str(&f->why, "it may run on no other node");
+			clu_buf_str(why, "it may run on no other node");
 		else if (rg_svc_waits(c, s, &wait, &remedy))
-			clu_buf_printf(&f->why, "it would wait for %s", clu_buf_text(&wait));
+			clu_buf_printf(why, "it would wait for %s", clu_buf_text(&wait));
 		else
-			clu_buf_str(&f->why, s->why);
+			clu_buf_str(why, s->why);
 	}
-	f->m.why = (char *)clu_buf_text(&f->why);
+	f.why = (char *)clu_buf_text(why);
+	clu_pb_add(ret, CLU_PB_FIELD(rg_answer, fates), &f.base, NULL);
 	clu_buf_free(&wait);
 	clu_buf_free(&remedy.text);
-	return true;
 }
 
-static int simulate(struct rg *rg, struct rg *c, uint32_t nodeid, struct clu_buf *ret)
+/* Packs an RgAnswer. An error here ends the request, not the daemon. */
+static int simulate(const struct rg *rg, uint32_t nodeid, struct clu_buf *ret)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
-	struct fate *fates = calloc(rg->cluster.n_svcs + 1, sizeof(*fates));
-	uint8_t *room = NULL;
+	struct clu_buf *whys = calloc(rg->cluster.n_svcs + 1, sizeof(*whys));
+	struct rg *c = whys ? rg_dry_lose(rg, nodeid) : NULL;
+	int r;
 
-	a.done = true;
-	a.fates = calloc(rg->cluster.n_svcs + 1, sizeof(*a.fates));
-	if (fates && a.fates) {
-		for (unsigned i = 0; i < MAX_ROUNDS; i++) {
-			fail_starts(rg, c, fates);
-			if (!rg_dry_all_end_well(rg, c))
-				break;
-			rg_evaluate(c);
-		}
-		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-			if (describe(rg, c, rg->cluster.svcs[i], nodeid, &fates[i]))
-				a.fates[a.n_fates++] = &fates[i].m;
-		room = clu_buf_grow(ret, hawser__rg_answer__get_packed_size(&a));
+	if (!c) {
+		free(whys);
+		return -ENOMEM;
 	}
-	if (room)
-		hawser__rg_answer__pack(&a, room);
-	for (unsigned i = 0; fates && i < rg->cluster.n_svcs; i++)
-		clu_buf_free(&fates[i].why);
-	free(fates);
-	free(a.fates);
-	return room ? c->error : -ENOMEM;
+	for (unsigned i = 0; i < MAX_ROUNDS; i++) {
+		fail_starts(rg, c, whys);
+		if (!rg_dry_all_end_well(rg, c))
+			break;
+		rg_evaluate(c);
+	}
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		add_fate(rg, c, rg->cluster.svcs[i], nodeid, &whys[i], ret);
+		clu_buf_free(&whys[i]);
+	}
+	a.done = true;
+	clu_pb_pack(ret, &a.base);
+	r = c->error ? c->error : ret->error;
+	rg_dry_free(c);
+	free(whys);
+	return r;
 }
 
 static bool is_good_enough(const struct rg *rg, const struct kept *k, uint32_t nodeid)
@@ -161,27 +156,11 @@ static bool is_good_enough(const struct rg *rg, const struct kept *k, uint32_t n
 	return k->changes == rg->changes;
 }
 
-/* An error here ends the request, not the daemon. */
-static int renew(struct rg *rg, struct kept *k, uint32_t nodeid)
-{
-	struct rg *c = rg_dry_lose(rg, nodeid);
-	int r;
-
-	clu_buf_free(&k->answer);
-	r = c ? simulate(rg, c, nodeid, &k->answer) : -ENOMEM;
-	k->nodeid = r < 0 ? 0 : nodeid;
-	k->changes = rg->changes;
-	k->at_ms = rg->now_ms;
-	if (c)
-		rg_dry_free(c);
-	return r;
-}
-
 void rg_loss(struct rg *rg, uint64_t client, uint32_t nodeid)
 {
 	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
 	struct kept *k;
-	int r;
+	int r = 0;
 
 	if (!rg->losses)
 		rg->losses = calloc(1, sizeof(*rg->losses));
@@ -195,6 +174,10 @@ void rg_loss(struct rg *rg, uint64_t client, uint32_t nodeid)
 		return;
 	}
 	k = &rg->losses->of[n - rg->cluster.nodes];
-	r = is_good_enough(rg, k, nodeid) ? 0 : renew(rg, k, nodeid);
+	if (!is_good_enough(rg, k, nodeid)) {
+		clu_buf_free(&k->answer);
+		r = simulate(rg, nodeid, &k->answer);
+		*k = (struct kept){ r < 0 ? 0 : nodeid, rg->changes, rg->now_ms, k->answer };
+	}
 	clu_out_reply(rg->out, client, r, k->answer.data, r < 0 ? 0 : k->answer.len);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What the list of problems needs beside the status: the findings of all preflight checks, and a few facts of cluster.conf. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "clu_preflight.h"
@@ -11,22 +10,17 @@
 #define MAX_FINDINGS 2048u /* in one answer */
 
 struct findings {
-	Hawser__RgFinding items[MAX_FINDINGS], *list[MAX_FINDINGS];
-	size_t n;
+	struct clu_buf packed; /* fields of an RgOutlook */
+	unsigned n;
 };
 
-static Hawser__RgFinding *add(struct findings *all, const Hawser__RgFinding *f, uint32_t nodeid)
+static void add(struct findings *all, Hawser__RgFinding f, uint32_t nodeid, uint32_t differs_from)
 {
-	Hawser__RgFinding *o = &all->items[all->n];
-
-	hawser__rg_finding__init(o);
-	o->svc = f->svc;
-	o->why = f->why;
-	o->remedy = f->remedy;
-	o->file = f->file;
-	o->at_boot = f->at_boot;
-	o->nodeid = nodeid;
-	return all->list[all->n++] = o;
+	f.nodeid = nodeid;
+	f.differs_from = differs_from;
+	f.digest = 0; /* it may be that of a key */
+	if (all->n++ < MAX_FINDINGS)
+		clu_pb_add(&all->packed, CLU_PB_FIELD(rg_outlook, findings), &f.base, NULL);
 }
 
 static const Hawser__RgFinding *same_file(const struct rg *rg, uint32_t nodeid, const Hawser__RgFinding *f)
@@ -72,7 +66,7 @@ static void add_checked(const struct rg *rg, const Hawser__RgPreflight *result, 
 		uint32_t other = *f->why ? 0 : reference_node(rg, f);
 
 		if (*f->why || same_file(rg, other, f)->digest != f->digest)
-			add(all, f, result->nodeid)->differs_from = other;
+			add(all, *f, result->nodeid, other);
 	}
 }
 
@@ -86,7 +80,7 @@ static void add_missing_agents(const struct rg *rg, const struct rg_svc *s, stru
 		f.why = s->lacks[i].why;
 		f.remedy = (char *)"install or repair the agent";
 		if (n && n->present && rg_may_inherit(&rg->cluster, s, n->nodeid))
-			add(all, &f, n->nodeid);
+			add(all, f, n->nodeid, 0);
 	}
 }
 
@@ -101,7 +95,7 @@ static void add_tracked(const struct rg_svc *s, struct findings *all)
 		if (s->state == RG_STARTED && s->obstacles[i].nodeid == s->owner)
 			f.file = (char *)CLU_FOUND_UNFIT_OWNER;
 		if (s->obstacles[i].kind == RG_TRACKED && s->obstacles[i].ability != RG_ABLE && !s->gone)
-			add(all, &f, s->obstacles[i].nodeid);
+			add(all, f, s->obstacles[i].nodeid, 0);
 	}
 }
 
@@ -115,54 +109,48 @@ static bool has_tie_breaker(const struct rg_rm *rm)
 	return false;
 }
 
+static void add_node(const struct rg *rg, const struct rg_node *n, struct findings *all)
+{
+	const Hawser__RgPreflight *result = rg_preflight_of(rg, n->nodeid);
+	Hawser__RgOutlookNode o = HAWSER__RG_OUTLOOK_NODE__INIT;
+
+	o.nodeid = n->nodeid;
+	o.name = (char *)rg_node_name(rg, n->nodeid);
+	o.checked = result != NULL;
+	o.has_fence_method = rg_rm_has_fencing(rg->cluster.rm, n->nodeid);
+	o.avoided = rg_is_avoided(n);
+	clu_pb_add(&all->packed, CLU_PB_FIELD(rg_outlook, nodes), &o.base, NULL);
+	if (result)
+		add_checked(rg, result, all);
+}
+
 void rg_outlook(struct rg *rg, uint64_t client)
 {
 	const struct rg_cluster *c = &rg->cluster;
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	Hawser__RgOutlook o = HAWSER__RG_OUTLOOK__INIT;
-	Hawser__RgOutlookNode nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
-	struct findings *all = malloc(sizeof(*all));
+	struct findings all = { .n = 0 };
+	struct clu_buf answer = CLU_BUF_INIT;
 
-	o.given_up = calloc(c->n_svcs + 1, sizeof(*o.given_up));
-	if (!all || !o.given_up || !c->rm) {
-		clu_out_reply(rg->out, client, c->rm ? -ENOMEM : -EBUSY, NULL, 0);
-		goto out;
+	if (!c->rm) {
+		clu_out_reply(rg->out, client, -EBUSY, NULL, 0);
+		return;
 	}
-	all->n = 0;
-	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
-		const Hawser__RgPreflight *result = rg_preflight_of(rg, n->nodeid);
-		Hawser__RgOutlookNode *on = &nodes[o.n_nodes];
-
-		if (!n->present)
-			continue;
-		hawser__rg_outlook_node__init(on);
-		on->nodeid = n->nodeid;
-		on->name = (char *)rg_node_name(rg, n->nodeid);
-		on->checked = result != NULL;
-		on->has_fence_method = rg_rm_has_fencing(c->rm, n->nodeid);
-		on->avoided = rg_is_avoided(n);
-		node_list[o.n_nodes++] = on;
-		if (result)
-			add_checked(rg, result, all);
-	}
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++)
+		if (n->present)
+			add_node(rg, n, &all);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
-		add_missing_agents(rg, c->svcs[i], all);
-		add_tracked(c->svcs[i], all);
+		add_missing_agents(rg, c->svcs[i], &all);
+		add_tracked(c->svcs[i], &all);
 		if (c->svcs[i]->state == RG_DISABLED && c->svcs[i]->local->uptime.failed && !*c->svcs[i]->decision.disabled.who)
-			o.given_up[o.n_given_up++] = c->svcs[i]->name;
+			clu_pb_add_text(&all.packed, CLU_PB_FIELD(rg_outlook, given_up), c->svcs[i]->name);
 	}
-	o.nodes = node_list;
-	o.findings = all->list;
-	o.n_findings = all->n;
 	o.pending = rg_preflight_pending(rg);
 	o.maintenance_us = rg_maintenance_since_us(rg);
 	o.tie_breaker = has_tie_breaker(c->rm);
 	o.maintenance_steady = rg_maintenance_is_steady(c);
 	o.locked = c->locked;
+	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, outlook), &o.base, &all.packed);
 	a.done = true;
-	a.outlook = &o;
-	clu_out_reply_pb(rg->out, client, 0, &a.base);
-out:
-	free(all);
-	free(o.given_up);
+	rg_reply_with(rg, client, &a, &answer);
 }

@@ -12,6 +12,7 @@
 #include "rg_request_priv.h"
 
 #define MAX_USER 32
+#define HOLD_MS 3000u /* a check that hangs on one member does not hold a move up for longer */
 
 /* A full table drops the oldest one that is done. */
 static struct rg_ticket *ticket_new(struct rg *rg)
@@ -30,16 +31,6 @@ static struct rg_ticket *ticket_new(struct rg *rg)
 	rg->tickets[at] = (struct rg_ticket){ .ticket = ((rg->seed & 0xffffff) << 24) + rg->next_ticket++,
 		.deadline_ms = rg->now_ms + RG_OP_BOUND_MS };
 	return &rg->tickets[at];
-}
-
-static void answer(struct rg *rg, uint64_t client, int code, const char *why)
-{
-	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
-
-	a.code = code;
-	a.done = true;
-	a.why = (char *)why;
-	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 
 /* A client that has to go on waiting is told which agent takes so long. */
@@ -72,11 +63,43 @@ static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
 	rg_ticket_finish(rg, t);
 }
 
+/* A command that stops a running service, to start it again, is judged by fresh answers. The service serves meanwhile. */
+static bool hold(struct rg *rg, struct rg_ticket *t, const Hawser__RgMessage *m)
+{
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	bool moves = m->code == RG_V_RELOCATE || m->code == RG_V_MIGRATE || m->code == RG_V_FAILBACK || m->code == RG_V_RESTART;
+
+	if (!moves || !s || s->state != RG_STARTED || rg->cluster.maintenance || !rg_round_laggard(&rg->cluster, UINT64_MAX))
+		return false;
+	rg_preflight_ask_all(rg);
+	t->held = m->code;
+	t->held_until_ms = rg->now_ms + HOLD_MS;
+	t->target = m->nodeid;
+	t->force = m->force;
+	return true;
+}
+
+static void release(struct rg *rg, struct rg_ticket *t)
+{
+	Hawser__RgMessage m = rg_message(RG_M_OP, NULL);
+
+	m.code = t->held;
+	m.svc = t->svc;
+	m.nodeid = t->target;
+	m.force = t->force;
+	m.number = t->ticket;
+	t->held = RG_V_NONE;
+	if (!t->done)
+		rg_send(rg, &m);
+}
+
 void rg_tickets_due(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->n_tickets; i++) {
 		struct rg_ticket *t = &rg->tickets[i];
 
+		if (t->held && (!rg_preflight_pending(rg) || rg->now_ms >= t->held_until_ms))
+			release(rg, t);
 		if (t->storing)
 			finish_when_stored(rg, t);
 		if (!t->done && rg->now_ms >= t->deadline_ms)
@@ -93,6 +116,8 @@ uint64_t rg_tickets_deadline(const struct rg *rg)
 	for (unsigned i = 0; i < rg->n_tickets; i++) {
 		if (!rg->tickets[i].done && rg->tickets[i].deadline_ms < t)
 			t = rg->tickets[i].deadline_ms;
+		if (rg->tickets[i].held && rg->tickets[i].held_until_ms < t)
+			t = rg->tickets[i].held_until_ms;
 		if (rg->tickets[i].client && rg->tickets[i].wait_until_ms < t)
 			t = rg->tickets[i].wait_until_ms;
 	}
@@ -111,11 +136,10 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 {
 	uint64_t client = r->client;
 	char who[sizeof(((struct rg_decided *)NULL)->who)];
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_OP, NULL);
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	struct rg_ticket *t;
 
-	m.kind = RG_M_OP;
 	m.code = verb;
 	m.svc = q->svc;
 	m.nodeid = q->target ? q->target : *q->node && rg->cluster.rm ? clu_conf_node_id(rg->cluster.rm->conf, q->node)
@@ -132,15 +156,15 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	m.who = who;
 	m.reason = q->reason;
 	if (!is_one_line(q->reason, RG_REASON_MAX)) {
-		answer(rg, client, RG_EINVAL, "the reason is too long, or more than one line");
+		rg_reply_code(rg, client, RG_EINVAL, "the reason is too long, or more than one line");
 		return;
 	}
 	if (*q->node && !m.nodeid) {
-		answer(rg, client, RG_ENODE, rg->cluster.rm ? "cluster.conf has no node of this name; clustat lists them" : "this node has not got cluster.conf from the cluster yet");
+		rg_reply_code(rg, client, RG_ENODE, rg->cluster.rm ? "cluster.conf has no node of this name; clustat lists them" : "this node has not got cluster.conf from the cluster yet");
 		return;
 	}
 	if (rg->corosync_gone || !rg->admitted || !rg->local_quorate) {
-		answer(rg, client, RG_EQUORUM, "this node does not belong to a quorate cluster");
+		rg_reply_code(rg, client, RG_EQUORUM, "this node does not belong to a quorate cluster");
 		return;
 	}
 	if (dry) {
@@ -149,7 +173,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	}
 	t = ticket_new(rg);
 	if (!t) {
-		answer(rg, client, RG_EAGAIN, "too many operations at once");
+		rg_reply_code(rg, client, RG_EAGAIN, "too many operations at once");
 		return;
 	}
 	snprintf(t->svc, sizeof(t->svc), "%s", q->svc);
@@ -160,7 +184,8 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	if (t->drains)
 		rg->files[RG_FILE_LEFT].retry_ms = 0; /* the file system may have been repaired */
 	m.number = t->ticket;
-	rg_send(rg, &m);
+	if (!hold(rg, t, &m))
+		rg_send(rg, &m);
 	a.ticket = t->ticket;
 	a.state = (char *)"asked";
 	a.keeps_reasons = true;
@@ -170,7 +195,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 static void dry_maintenance(struct rg *rg, uint64_t client, bool on)
 {
 	if (!rg->admitted || !rg->local_quorate || !rg->cluster.rm)
-		answer(rg, client, RG_EQUORUM, "this node does not belong to a quorate cluster");
+		rg_reply_code(rg, client, RG_EQUORUM, "this node does not belong to a quorate cluster");
 	else
 		rg_dry_maintenance(rg, client, on);
 }
@@ -243,7 +268,7 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 	else if ((strcmp(q->verb, "op") != 0 && !dry) || verb == RG_V_NONE)
 		clu_out_reply(rg->out, r->client, -EINVAL, NULL, 0);
 	else if (!r->admin && !r->operate && !dry)
-		answer(rg, r->client, RG_EPERM, "only root and the groups haclient and hawser-operator may change services");
+		rg_reply_code(rg, r->client, RG_EPERM, "only root and the groups haclient and hawser-operator may change services");
 	else
 		send_op(rg, r, verb, q, dry);
 	hawser__rg_request__free_unpacked(q, NULL);

@@ -12,10 +12,9 @@
 void rg_on_applied(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 
 /* rg_dry.c */
-/* s: a started service of the real state. to: where it, or another of its pool, would run; 0: nowhere. */
-typedef void rg_dry_loss_fn(void *ctx, const struct rg_svc *s, uint32_t to);
-/* What becomes of each started service if the node is lost and fenced, and the others keep quorum. 0 or -ENOMEM. */
-int rg_dry_loss(const struct rg *rg, uint32_t nodeid, rg_dry_loss_fn *see, void *ctx);
+struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid); /* a copy in which the node is lost and fenced; or NULL */
+bool rg_dry_all_end_well(const struct rg *rg, struct rg *c); /* the copy's starts and stops succeed; false: it has none */
+struct rg *rg_dry_free(struct rg *c); /* returns NULL */
 
 /* rg_dump.c */
 void rg_dump(const void *core, struct clu_buf *ret);

@@ -6,6 +6,7 @@
 #include "rg_request.h"
 
 #define RG_MAX_TRIPS 100 /* in one answer */
+#define RG_WHY_UNKNOWN_NAME "the cluster has no service of this name; clustat lists them"
 
 /* rg_applied.c. under_way: the answer also names what has not ended yet. */
 void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool under_way);
@@ -16,14 +17,12 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 /* rg_dry.c */
 void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m); /* m: as it would be sent to all */
 void rg_dry_maintenance(struct rg *rg, uint64_t client, bool on); /* as if cluster.conf switched the mode; needs one in force */
-struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid); /* a copy in which the node is lost and fenced; or NULL */
-bool rg_dry_all_end_well(const struct rg *rg, struct rg *c); /* the copy's starts and stops succeed; false: it has none */
-void rg_dry_free(struct rg *c);
 
 /* rg_dump.c */
 void rg_status(struct rg *rg, uint64_t client);
-void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *ret);
-void rg_service_info_done(Hawser__RgServiceInfo *info);
+/* Appends an RgServiceInfo as that field. */
+void rg_service_info(struct rg *rg, const struct rg_svc *s, const char *name, const ProtobufCFieldDescriptor *field,
+	struct clu_buf *ret);
 
 /* rg_loss.c */
 void rg_loss(struct rg *rg, uint64_t client, uint32_t nodeid);

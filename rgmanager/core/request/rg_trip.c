@@ -46,43 +46,41 @@ static const char *stage_name(const struct rg_move *m)
 	return rg_state_name(m->to);
 }
 
-static Hawser__RgStage *add_stage(Hawser__RgTrip *o, Hawser__RgStage *room, const char *name, int64_t after_ms)
+static void add_stage(const struct rg *rg, const struct rg_move *m, const char *name, const char *why, int64_t after_ms,
+	struct clu_buf *ret)
 {
-	Hawser__RgStage *g = &room[o->n_stages];
+	Hawser__RgStage g = HAWSER__RG_STAGE__INIT;
+	uint32_t node = m->node ? m->node : m->from_node;
 
-	hawser__rg_stage__init(g);
-	g->stage = (char *)name;
-	g->after_ms = after_ms > 0 ? (uint64_t)after_ms : 0;
-	o->stages[o->n_stages++] = g;
-	return g;
+	g.stage = (char *)name;
+	g.after_ms = after_ms > 0 ? (uint64_t)after_ms : 0;
+	g.node = (char *)(node ? rg_node_name(rg, node) : "");
+	g.why = (char *)why;
+	clu_pb_add(ret, CLU_PB_FIELD(rg_trip, stages), &g.base, NULL);
 }
 
-#define MAX_STAGES (2 * RG_MAX_MOVES)
-
-static void fill_trip(const struct rg *rg, const struct trip *t, Hawser__RgTrip *o, Hawser__RgStage *room)
+static void add_trip(const struct rg *rg, const struct trip *t, struct clu_buf *ret)
 {
 	const struct rg_move *first = t->move, *last = &t->move[t->n - 1];
+	Hawser__RgTrip o = HAWSER__RG_TRIP__INIT;
+	struct clu_buf stages = CLU_BUF_INIT;
 
-	o->svc = (char *)t->s->name;
-	o->when_us = first->when_us;
-	o->silent_ms = first->silent_ms;
-	o->from = (char *)(first->from_node ? rg_node_name(rg, first->from_node) : "");
-	o->to = (char *)(last->node ? rg_node_name(rg, last->node) : "");
-	o->state = (char *)rg_state_name(last->to);
-	for (unsigned i = 0; i < t->n; i++) {
-		const struct rg_move *m = &t->move[i];
+	o.svc = (char *)t->s->name;
+	o.when_us = first->when_us;
+	o.silent_ms = first->silent_ms;
+	o.from = (char *)(first->from_node ? rg_node_name(rg, first->from_node) : "");
+	o.to = (char *)(last->node ? rg_node_name(rg, last->node) : "");
+	o.state = (char *)rg_state_name(last->to);
+	for (const struct rg_move *m = first; m <= last; m++) {
 		int64_t after = m->when_ms - first->when_ms;
-		uint32_t node = m->node ? m->node : m->from_node;
-		Hawser__RgStage *g = add_stage(o, room, stage_name(m), after);
 
-		g->node = (char *)(node ? rg_node_name(rg, node) : "");
-		g->why = (char *)m->why;
-		if (!m->marked_ms)
-			continue;
-		g = add_stage(o, room, rg_move_is_loss(m) ? "fenced" : "answered", after + m->marked_ms - 1);
-		g->node = (char *)(node ? rg_node_name(rg, node) : "");
-		g->why = (char *)(rg_move_is_loss(m) ? "nothing runs there any more" : "its first check went well");
+		add_stage(rg, m, stage_name(m), m->why, after, &stages);
+		if (m->marked_ms && rg_move_is_loss(m))
+			add_stage(rg, m, "fenced", "nothing runs there any more", after + m->marked_ms - 1, &stages);
+		else if (m->marked_ms)
+			add_stage(rg, m, "answered", "its first check went well", after + m->marked_ms - 1, &stages);
 	}
+	clu_pb_add(ret, CLU_PB_FIELD(rg_answer, history), &o.base, &stages);
 }
 
 /* The record drops its oldest moves one by one. What is left of that trip would read as another one, such as a restart. */
@@ -117,32 +115,14 @@ static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct t
 void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *only, uint64_t client, Hawser__RgAnswer *a)
 {
 	struct trip *all = calloc((size_t)of->cluster.n_svcs * RG_MAX_MOVES + 1, sizeof(*all));
-	Hawser__RgTrip *trips = calloc(RG_MAX_TRIPS, sizeof(*trips)), *list[RG_MAX_TRIPS];
-	Hawser__RgStage *stages = calloc(RG_MAX_TRIPS * MAX_STAGES, sizeof(*stages));
-	Hawser__RgStage **stage_list = calloc(RG_MAX_TRIPS * MAX_STAGES, sizeof(*stage_list));
-	unsigned n = 0, first;
+	struct clu_buf trips = { .error = all ? 0 : -ENOMEM };
+	unsigned n = all ? collect(of, only, all) : 0;
 
-	if (all && trips && stages && stage_list)
-		n = collect(of, only, all);
-	else
-		rg->error = -ENOMEM;
-	first = n > RG_MAX_TRIPS ? n - RG_MAX_TRIPS : 0;
-	for (unsigned i = first; i < n; i++) {
-		unsigned at = (i - first) * MAX_STAGES;
-
-		list[i - first] = &trips[i - first];
-		hawser__rg_trip__init(list[i - first]);
-		list[i - first]->stages = stage_list + at;
-		fill_trip(of, &all[i], list[i - first], stages + at);
-	}
+	for (unsigned i = n > RG_MAX_TRIPS ? n - RG_MAX_TRIPS : 0; i < n; i++)
+		add_trip(of, &all[i], &trips);
 	a->done = true;
-	a->history = list;
-	a->n_history = n - first;
-	clu_out_reply_pb(rg->out, client, 0, &a->base);
+	rg_reply_with(rg, client, a, &trips);
 	free(all);
-	free(trips);
-	free(stages);
-	free(stage_list);
 }
 
 void rg_history(struct rg *rg, uint64_t client, const char *svc)
@@ -150,12 +130,8 @@ void rg_history(struct rg *rg, uint64_t client, const char *svc)
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	const struct rg_svc *only = *svc ? rg_svc_find(&rg->cluster, svc) : NULL;
 
-	if (!*svc || only) {
+	if (!*svc || only)
 		rg_history_reply(rg, rg, only, client, &a);
-		return;
-	}
-	a.done = true;
-	a.code = RG_ENOSERVICE;
-	a.why = (char *)"the cluster has no service of this name; clustat lists them";
-	clu_out_reply_pb(rg->out, client, 0, &a.base);
+	else
+		rg_reply_code(rg, client, RG_ENOSERVICE, RG_WHY_UNKNOWN_NAME);
 }

@@ -11,6 +11,9 @@
 #include "rg_life.h"
 #include "rg_rm.h"
 
+/* Copies a field between the state and its protobuf form. One list of names serves both directions. */
+#define RG_COPY_FIELD(name) dst->name = src->name
+
 #define RG_MAX_NODES CLU_MAX_NODES
 #define RG_WHY_MAX 600
 #define RG_REASON_MAX 200 /* bytes of an operator's reason */

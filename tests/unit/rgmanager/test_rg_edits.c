@@ -363,9 +363,9 @@ static void the_remedy_begins_with_the_service_that_is_in_the_way(void **state)
 	w_free(w);
 }
 
-static void a_start_waits_for_a_disk_that_was_mounted_by_hand(void **state)
+static void protocol_7_searches_for_a_disk_that_was_mounted_by_hand(void **state)
 {
-	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
+	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MIN);
 
 	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
 	w_fail(w, "1 unmounted fs:data");
@@ -486,13 +486,13 @@ static void a_new_group_does_not_trust_a_state_file_of_other_resources(void **st
 	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
 	w_ends(w, 1);
 	told = rg_left_digest(w->core[2], 1);
-	assert_true(rg_left_is_known(w->core[2], 1, told));
+	assert_true(rg_left_digest(w->core[2], 1) == told);
 	w_config(w, MOVED);
 	w_process_dies(w, 2);
 	w_process_dies(w, 3);
 	w_up(w, 3);
 	assert_true(rg_left_by(w->core[3], 1));
-	assert_false(rg_left_is_known(w->core[3], 1, told));
+	assert_false(rg_left_digest(w->core[3], 1) == told);
 	w_free(w);
 }
 
@@ -647,7 +647,7 @@ int main(void)
 		cmocka_unit_test(a_disk_with_two_names_is_mounted_on_one_node),
 		cmocka_unit_test(a_refused_definition_is_not_started_by_a_move),
 		cmocka_unit_test(the_remedy_begins_with_the_service_that_is_in_the_way),
-		cmocka_unit_test(a_start_waits_for_a_disk_that_was_mounted_by_hand),
+		cmocka_unit_test(protocol_7_searches_for_a_disk_that_was_mounted_by_hand),
 		cmocka_unit_test(a_frozen_service_holds_what_it_got_while_frozen),
 		cmocka_unit_test(a_corrected_update_starts_what_no_node_could_start),
 		cmocka_unit_test(a_script_is_stopped_with_the_name_that_started_it),

@@ -45,17 +45,32 @@ static const char *fault_of(const char *line)
 	return question == 'v' ? "u\n" : "m\n";
 }
 
+static const char *last_missing[W_NODES + 1];
+
 /* missing: the line of the question that fails; NULL: none does. */
 static void answer(struct world *w, unsigned node, const char *missing)
 {
 	const char *fault = missing ? fault_of(missing) : NULL;
 	struct clu_buf out = CLU_BUF_INIT;
 
+	last_missing[node] = missing;
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
 		if (*line != 'm')
 			clu_buf_str(&out, missing && !strncmp(line, missing, strlen(missing)) ? fault : "+\n");
 	end(w, node, (struct clu_child_end){ .tail = clu_buf_text(&out) });
 	clu_buf_free(&out);
+}
+
+/* The checks before the move find what the last ones have found. */
+static int move(struct world *w, const char *verb, const char *svc, unsigned target)
+{
+	uint64_t op = w_op(w, 1, verb, svc, target);
+
+	for (unsigned round = 0; round < 3; round++)
+		for (unsigned n = 1; n <= 3; n++)
+			if (w->preflight[n].id && w_pending(w, op))
+				answer(w, n, last_missing[n]);
+	return w_result(w, op);
 }
 
 static struct world *checked(const char *conf, const char *missing_on_n2)
@@ -146,12 +161,15 @@ static void the_loss_goes_as_it_was_foretold(void **state)
 static void an_address_is_a_stray_only_while_its_service_stays_elsewhere(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), "A");
+	uint64_t op;
 
 	assert_int_equal(outlook(w, 3)->n_findings, 1);
 	assert_string_equal(outlook(w, 3)->findings[0]->file, "the address 10.0.0.1");
 	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 2);
 	w_time(w, 60000);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	op = w_op(w, 1, "relocate", WEB, 2);
+	w_time(w, 3000);
+	assert_int_equal(w_result(w, op), RG_ESUCCESS);
 	answer(w, 1, "A");
 	answer(w, 2, "A");
 	assert_int_equal(outlook(w, 3)->n_findings, 0);
@@ -276,6 +294,40 @@ static void a_start_waits_for_fresh_answers_and_for_a_disk_that_is_mounted_by_ha
 	w_free(w);
 }
 
+static void a_relocation_stops_nothing_before_fresh_answers(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
+	uint64_t op = w_op(w, 1, "relocate", DB, 3);
+
+	w_expect(w, DB, RG_STARTED, 1);
+	answer_all(w, "D");
+	assert_int_equal(w_result(w, op), RG_ERELO);
+	check_again(w, NULL);
+
+	/* No check ends. */
+	op = w_op(w, 1, "relocate", DB, 3);
+	w_time(w, 3000);
+	assert_int_equal(w_result(w, op), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void without_an_interval_the_members_still_say_what_is_active(void **state)
+{
+	struct world *w = checked("<cluster name='alpha' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'/>"
+				  "<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes>"
+				  "<rm preflight_interval='0'>" DOMAINS WITH_DISK("autostart='0'") TAIL,
+		NULL);
+	uint64_t op;
+
+	w_time(w, 120000);
+	assert_int_equal(w->preflight[2].id, 0);
+	op = w_op(w, 1, "enable", DB, 1);
+	assert_null(strstr(w->preflight[2].input, "/agents"));
+	answer_all(w, "D");
+	assert_int_equal(w_result(w, op), RG_EAGAIN);
+	w_free(w);
+}
+
 static void an_added_disk_waits_until_the_node_that_has_it_is_fenced(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
@@ -297,7 +349,7 @@ static void a_failover_knows_of_a_mount_from_the_kernels_event(void **state)
 	w_time(w, 1000);
 	answer(w, 3, "D");
 	w->force = true;
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", DB, 2)), RG_ERELO);
+	assert_int_equal(move(w, "relocate", DB, 2), RG_ERELO);
 	w_crash(w, 1);
 	w_fenced(w, 1, "agent");
 	w_expect(w, DB, RG_STARTED, 3);
@@ -337,12 +389,12 @@ static void a_working_service_is_not_stopped_for_a_node_that_would_fail(void **s
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 1)), RG_ESUCCESS);
 	answer_all(w, "x\t/w");
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 0)), RG_ERELO);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_int_equal(move(w, "relocate", WEB, 0), RG_ERELO);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ERELO);
 	assert_false(w_logged(w, " stop "));
 	assert_non_null(strstr(w_told(w, 3, WEB)->wait, "/w is missing"));
 	w->force = true;
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ESUCCESS);
 	w_expect(w, WEB, RG_STARTED, 2);
 	w_free(w);
 }
@@ -353,10 +405,10 @@ static void a_failed_start_counts_until_one_succeeds_there(void **state)
 
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
 	w_fail(w, "2 start script:web");
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ERELO);
 	assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 0);
 	w_unfail(w);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ESUCCESS);
 	assert_int_equal(w_svc(w, 3, WEB)->n_obstacles, 0);
 	w_free(w);
 }
@@ -366,7 +418,7 @@ static void a_service_that_is_down_is_tried_again_when_the_answer_changes(void *
 	struct world *w = checked(ONE("domain='only2'"), "x\t/w");
 
 	w_fail(w, "2 start script:web");
-	assert_int_equal(w_result(w, w_op(w, 1, "restart", WEB, 0)), RG_EFAIL);
+	assert_int_equal(move(w, "restart", WEB, 0), RG_EFAIL);
 	w_unfail(w);
 	check_again(w, "x\t/w");
 	w_expect(w, WEB, RG_STOPPED, 0);
@@ -464,7 +516,7 @@ static void a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start(v
 
 	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
 	w_fail(w, "2 start script:web");
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ERELO);
 	w_unfail(w);
 	track(w, 2, RG_UNABLE);
 	track(w, 2, RG_ABLE);
@@ -482,12 +534,12 @@ static void beside_the_last_release_the_answers_are_advice(void **state)
 	w->proto = RG_PROTO_MIN;
 	w_up(w, 3);
 	check_again(w, "x\t/w");
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ESUCCESS);
+	assert_int_equal(move(w, "relocate", WEB, 1), RG_ESUCCESS);
 	w->proto = RG_PROTO_MAX;
 	w_ends(w, 3);
 	answer_all(w, "x\t/w");
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_int_equal(move(w, "relocate", WEB, 2), RG_ERELO);
 	w_free(w);
 }
 
@@ -506,6 +558,8 @@ int main(void)
 		cmocka_unit_test(a_question_that_hangs_is_named_and_the_rest_is_asked),
 		cmocka_unit_test(a_newcomer_gets_the_results_and_the_age_of_maintenance),
 		cmocka_unit_test(a_start_waits_for_fresh_answers_and_for_a_disk_that_is_mounted_by_hand),
+		cmocka_unit_test(a_relocation_stops_nothing_before_fresh_answers),
+		cmocka_unit_test(without_an_interval_the_members_still_say_what_is_active),
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
 		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
 		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),

@@ -9,6 +9,7 @@
 
 #include "rg_delta.h"
 
+#define MAX_LOSS_ROUNDS 64u
 #define MAX_FOR_ORDERS 300u /* services times members */
 
 /* ---- the list ---- */
@@ -249,21 +250,41 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 
 /* ---- the loss of a node ---- */
 
-struct loss {
-	struct rg_rehearsal *r;
-	uint32_t nodeid;
-	bool after;
-};
-
-static void see_loss(void *ctx, const struct rg_svc *s, uint32_t to)
+/* Where the service, or another of its pool, runs after the loss; 0: nowhere. */
+static uint32_t survives_on(const struct rg_cluster *c, const struct rg_svc *was, uint32_t lost)
 {
-	const struct loss *l = ctx;
-	struct rg_effect *e = to ? NULL : rg_rehearsal_find(l->r, s->name);
+	struct rg_targets all = { .svc = { rg_svc_find(c, was->name) }, .n = 1 };
 
-	if (e && !l->after)
-		e->was_stranded = true;
-	else if (e && !e->was_stranded)
-		rg_ids_add(&e->stranded_by, l->nodeid);
+	if (rg_pool_name(was) && !rg_pool(c, rg_pool_name(was), &all))
+		return 0;
+	for (unsigned i = 0; i < all.n; i++)
+		if (all.svc[i] && all.svc[i]->state == RG_STARTED && all.svc[i]->owner != lost)
+			return all.svc[i]->owner;
+	return 0;
+}
+
+static void lose_node(struct rg_rehearsal *r, const struct rg *rg, uint32_t nodeid, bool after)
+{
+	struct rg *c = rg_dry_lose(rg, nodeid);
+
+	if (!c) {
+		r->error = -ENOMEM;
+		return;
+	}
+	for (unsigned i = 0; i < MAX_LOSS_ROUNDS && rg_dry_all_end_well(rg, c); i++)
+		rg_evaluate(c);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+		bool stranded = s->state == RG_STARTED && !survives_on(&c->cluster, s, nodeid);
+		struct rg_effect *e = stranded ? rg_rehearsal_find(r, s->name) : NULL;
+
+		if (e && !after)
+			e->was_stranded = true;
+		else if (e && !e->was_stranded)
+			rg_ids_add(&e->stranded_by, nodeid);
+	}
+	r->error = c->error;
+	rg_dry_free(c);
 }
 
 /* In maintenance mode nothing fails over, whatever the definitions say. */
@@ -271,12 +292,9 @@ static void lose_each_node(struct rg_rehearsal *r, const struct rg_replicas *cop
 {
 	const struct rg *rg = copy->core[0];
 
-	for (unsigned i = 0; i < copy->n && !rg->cluster.maintenance && !r->error; i++) {
-		struct loss l = { r, copy->core[i]->self, after };
-
-		if (rg_node_find(&rg->cluster, l.nodeid)->active)
-			r->error = rg_dry_loss(rg, l.nodeid, see_loss, &l);
-	}
+	for (unsigned i = 0; i < copy->n && !rg->cluster.maintenance && !r->error; i++)
+		if (rg_node_find(&rg->cluster, copy->core[i]->self)->active)
+			lose_node(r, rg, copy->core[i]->self, after);
 }
 
 /* ---- the whole ---- */

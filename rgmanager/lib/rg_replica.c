@@ -246,11 +246,8 @@ static void seed_service(struct rg *rg, struct rg_svc *s)
 	l->stop_failed = !owns && s->state == RG_FAILED && rg_ledger_has(s, rg->self, RG_UNATTENDED);
 	l->active = l->stop_failed || (owns && s->state != RG_STARTING);
 	rg_text_set(rg, &l->lack_said, l->lack);
-	for (struct rg_inst *i = l->tree; i && l->active; i = rg_inst_walk(l->tree, i)) {
-		i->state = RG_I_STARTED;
-		for (unsigned k = 0; k < RG_MAX_CHECKS; k++)
-			i->check_ms[k] = rg->now_ms;
-	}
+	for (struct rg_inst *i = l->tree; i && l->active; i = rg_inst_walk(l->tree, i))
+		rg_mark_started(rg, i);
 }
 
 static void seed_member(struct rg *rg)

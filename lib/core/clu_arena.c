@@ -1,5 +1,5 @@
-/* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "rg_arena.h"
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "clu_arena.h"
 
 #include <stdalign.h>
 #include <stddef.h>
@@ -9,16 +9,16 @@
 #define BLOCK_BYTES 32768u
 #define ALIGN alignof(max_align_t)
 
-struct rg_arena_block {
-	struct rg_arena_block *older;
+struct clu_arena_block {
+	struct clu_arena_block *older;
 	size_t used, size;
 	alignas(ALIGN) unsigned char bytes[];
 };
 
 static void *allocate(void *arena, size_t size)
 {
-	struct rg_arena *a = arena;
-	struct rg_arena_block *b = a->newest;
+	struct clu_arena *a = arena;
+	struct clu_arena_block *b = a->newest;
 
 	if (size > SIZE_MAX / 2)
 		return NULL;
@@ -29,7 +29,7 @@ static void *allocate(void *arena, size_t size)
 		b = malloc(sizeof(*b) + room);
 		if (!b)
 			return NULL;
-		*b = (struct rg_arena_block){ .older = a->newest, .size = room };
+		*b = (struct clu_arena_block){ .older = a->newest, .size = room };
 		a->newest = b;
 	}
 	b->used += size;
@@ -42,15 +42,15 @@ static void keep(void *arena, void *piece)
 	(void)piece;
 }
 
-void rg_arena_init(struct rg_arena *a)
+void clu_arena_init(struct clu_arena *a)
 {
-	*a = (struct rg_arena){ .allocator = { allocate, keep, a } };
+	*a = (struct clu_arena){ .allocator = { allocate, keep, a } };
 }
 
-void rg_arena_free(struct rg_arena *a)
+void clu_arena_free(struct clu_arena *a)
 {
 	while (a->newest) {
-		struct rg_arena_block *b = a->newest;
+		struct clu_arena_block *b = a->newest;
 
 		a->newest = b->older;
 		free(b);

@@ -3,8 +3,7 @@
 
 #include <string.h>
 
-#include "rg_machine_priv.h"
-#include "rg_v7.h"
+#include "rg_member.h"
 
 /* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
 static const uint32_t kind_since[RG_NMSGS] = {
@@ -64,23 +63,4 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 		if (!has_field(version, d->fields[i].id))
 			clear_field(m, &d->fields[i]);
 	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
-}
-
-void rg_proto_view(struct rg *rg, uint32_t version)
-{
-	if (!rg_has(&rg->cluster, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
-		rg_v7_ledger_upgrade(&rg->cluster);
-	rg->cluster.group_version = version;
-	rg_probes_resend(rg);
-	rg_answers_view(rg);
-}
-
-void rg_proto_save(const struct rg *rg, Hawser__RgSnapshot *snap)
-{
-	snap->protocol = rg->cluster.group_version;
-}
-
-void rg_proto_load(struct rg *rg, const Hawser__RgSnapshot *snap)
-{
-	rg->cluster.group_version = snap->protocol ? snap->protocol : RG_PROTO_MIN;
 }

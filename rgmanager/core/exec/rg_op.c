@@ -229,7 +229,8 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.code = code;
 	m.why = (char *)why;
 	m.complete = code == RG_O_STARTED && !s->local->runs_without;
-	m.stuck = s->local->op.stuck && (code == RG_O_CHECK_FAILED || (code == RG_O_STOP_FAILED && !s->local->never_started));
+	m.stuck = s->local->op.stuck &&
+		  (s->local->op.kind == RG_OP_CHECK || (code == RG_O_STOP_FAILED && !s->local->never_started));
 	if (code == RG_O_STOPPED && s->local->op.same_resources && !s->local->rebuild && rg_any_lost(&rg->cluster)) {
 		m.same_resources = true;
 		m.version = rg->cluster.version;

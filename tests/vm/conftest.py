@@ -96,7 +96,9 @@ def machines_with_systemd(network):
 
 @pytest.fixture(name="debs", scope="session")
 def packages_of_this_tree():
-    """Paths of our .deb files."""
+    """Paths of our .deb files: those in the folder HAWSER_DEBS, else a build of this tree."""
+    if os.environ.get("HAWSER_DEBS"):
+        return vm_packages.files_in(os.environ["HAWSER_DEBS"])
     try:
         return vm_packages.packages()
     except Missing as error:

@@ -48,12 +48,13 @@ def _build(target: str, fill: Callable[[str], None]) -> None:
                           place + "/source", 3000)
         shutil.rmtree(target, ignore_errors=True)
         os.makedirs(target)
-        for path in _files(place):
+        for path in files_in(place):
             shutil.move(path, target)
         shutil.rmtree(place)
 
 
-def _files(folder: str) -> list[str]:
+def files_in(folder: str) -> list[str]:
+    """The packages in a folder, without those of debug symbols."""
     return sorted(p for p in glob.glob(folder + "/*.deb") if "-dbgsym_" not in p)
 
 
@@ -69,7 +70,7 @@ def packages() -> list[str]:
             _build(home, fill)
             with open(mark, "w", encoding="ascii"):
                 pass
-        return _files(home)
+        return files_in(home)
 
 
 def packages_of(revision: str) -> list[str]:
@@ -81,9 +82,9 @@ def packages_of(revision: str) -> list[str]:
         os.makedirs(folder)
         vm_kernel.command(["sh", "-c", 'git -C "$1" archive "$2" | tar -x -C "$3"', "sh", TOP, commit, folder])
     with vm_kernel.cached("debs-" + commit[:12]) as home:
-        if not _files(home):
+        if not files_in(home):
             _build(home, fill)
-        return _files(home)
+        return files_in(home)
 
 
 def depends(files: list[str]) -> list[str]:

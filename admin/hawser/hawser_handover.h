@@ -22,7 +22,7 @@ extern const struct hawser_step hawser_steps[]; /* ends with an empty one */
 
 /* Fills the empty record. */
 const char *hawser_check_takeover(struct takeover *t, const struct hawser_args *a);
-const char *hawser_check_return(const struct takeover *t);
+const char *hawser_check_return(struct takeover *t);
 /* Those that are stopped for the change of managers, of those that run. */
 json_t *hawser_restarting_services(const struct takeover *t);
 /* What clustat lists for a service: itself, its instances, or its copies. */

@@ -21,6 +21,8 @@ static const char *kind_of(enum import_fate fate)
 		return TAKEOVER_PLAIN;
 	if (fate == IMPORT_REPLICA)
 		return TAKEOVER_REPLICA;
+	if (fate == IMPORT_TRACK)
+		return TAKEOVER_SENSOR;
 	return fate == IMPORT_UNIT ? TAKEOVER_UNIT : "";
 }
 
@@ -40,9 +42,10 @@ static json_t *list_primitives(const struct import_result *r)
 
 	for (const struct import_primitive *p = r->primitives; p < r->primitives + r->n_primitives; p++)
 		json_array_append_new(all,
-			json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "id", p->id, "class", p->class, "agent", p->agent,
+			json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:b}", "id", p->id, "class", p->class, "agent", p->agent,
 				"kind", kind_of(p->fate), "service", p->service ?: "", "resource",
-				p->service ? task_format("%s:%s", p->type, p->name) : "", "folder", lock_folder(p)));
+				p->service ? task_format("%s:%s", p->type, p->name) : "", "folder", lock_folder(p),
+				"stopped", p->stopped));
 	return all;
 }
 
@@ -60,15 +63,18 @@ static const char *validate(const char *file, const char *xml)
 	return task_join(errors, "\n");
 }
 
-/* The record knows each primitive by the names of the import. */
-static const char *renamed_service(const struct takeover *t)
+/* The record knows each primitive by the names of the import. A resource that is added would make its service run in part. */
+static const char *check_edits(const struct takeover *t, const char *imported)
 {
-	const xmlNode *root = takeover_conf(t, "xml");
+	const char *why;
+	const xmlNode *root = takeover_conf(t, "xml"), *plain = task_parse(imported, strlen(imported), "cluster.conf", &why);
 
+	if ((why = takeover_added_resource(plain, root)))
+		return task_format("%s; add that after the takeover", why);
 	FOR_EACH(p, json_object_get(t->record, "primitives")) {
 		const char *service = task_string(p, "service");
 
-		if (*service && !task_named(root, task_begins(service, "vm:") ? "rm/vm" : "rm/service", strchr(service, ':') + 1))
+		if (*service && !takeover_service(root, service))
 			return task_format("the file has no %s; keep the names of the import until the takeover is done", service);
 	}
 	return NULL;
@@ -99,7 +105,7 @@ static const char *import(struct takeover *t, const struct hawser_args *a)
 		return "cluster.conf must be UTF-8 text";
 	if (task_first(takeover_conf(t, "xml"), "rm[@maintenance != 0]"))
 		return "the takeover sets and ends maintenance mode itself; remove maintenance= from <rm>";
-	return renamed_service(t);
+	return check_edits(t, r.conf);
 }
 
 static const char *same_nodes(const struct takeover *t, const json_t *names, const char *whose)
@@ -145,6 +151,10 @@ static const char *check_fencing(const struct takeover *t, bool may_lack)
 {
 	const char *why = NULL;
 
+	/* The agent only writes its message, and reports success whether or not a daemon reads it. */
+	if (task_first(takeover_conf(t, "xml"), "fencedevices/fencedevice[contains(@agent, 'fence_sbd')]"))
+		return "sbd ends with Pacemaker's corosync, and fence_sbd would then fence nobody. In the file of \"hawser import\", "
+		       "replace it with fence_watchdog or another device, and name that file";
 	for (xmlNode **node = task_all(takeover_conf(t, "xml"), TASK_NODES); *node && !why; node++)
 		if (task_first(*node, "fence/method"))
 			why = t->force ? NULL : test_fencing(t, *node);
@@ -221,6 +231,7 @@ static const char *note_services(struct takeover *t, const json_t *status)
 				id);
 	}
 	json_object_set_new(t->record, "services", takeover_services_of(primitives, ids));
+	t->changes = takeover_changes(takeover_conf(t, "xml"), primitives, status);
 	return NULL;
 }
 
@@ -296,7 +307,34 @@ static const char *return_obstacle(const struct takeover *t, const json_t *row)
 	return NULL;
 }
 
-const char *hawser_check_return(const struct takeover *t)
+/* Pacemaker knows nothing of what an operator has enabled or disabled under Hawser. */
+static const char *foresee_return(struct takeover *t, const json_t *state)
+{
+	json_t *ids = json_array();
+
+	FOR_EACH(p, json_object_get(t->record, "primitives")) {
+		const char *service = task_string(p, "service");
+		const bool runs = task_with(hawser_service_rows(state, service), "state_name", "started");
+
+		if (runs && task_flag(p, "stopped") && !t->force)
+			return task_format("Pacemaker keeps %s stopped, and would stop %s; disable that first, or add --force",
+				task_string(p, "id"), service);
+		if (runs && task_flag(p, "stopped"))
+			task_set(t->changes, service, task_format("Pacemaker will stop %s.", service));
+		else if (runs)
+			task_push(ids, task_string(p, "id"));
+		else if (*service && !task_flag(p, "stopped"))
+			task_set(t->changes, service, task_format("%s does not run now, and Pacemaker will start it.", service));
+	}
+	FOR_EACH(node, json_object_get(state, "nodes"))
+		if (task_flag(node, "drained"))
+			task_set(t->changes, task_string(node, "name"),
+				task_format("%s is drained, and Pacemaker will use it again.", task_string(node, "name")));
+	json_object_set_new(t->record, "services", takeover_services_of(json_object_get(t->record, "primitives"), ids));
+	return NULL;
+}
+
+const char *hawser_check_return(struct takeover *t)
 {
 	const xmlNode *imported = takeover_conf(t, "imported");
 	const json_t *state = task_json(TASK_RUN("clustat", "--json"));
@@ -313,10 +351,13 @@ const char *hawser_check_return(const struct takeover *t)
 		return task_format("%s must be a member; start hawser.target there", task_join(c.absent, ", "));
 	if (*task_string(state, "maintenance"))
 		return "Hawser is in maintenance mode, so its status may be old; end that first: ccs_tool maintenance off";
+	if ((why = takeover_added_resource(imported, c.root)))
+		return task_format("%s, so nobody would manage it; remove it first", why);
 	if (!t->force && !task_same_children(task_first(c.root, "rm"), task_first(imported, "rm")))
 		return "<rm> has changed since the takeover, and Pacemaker gets its old configuration back; \"ccs_tool history\" "
 		       "lists the changes. Undo them, or add --force";
 	FOR_EACH(row, json_object_get(state, "services"))
 		why = why ?: return_obstacle(t, row);
-	return why ?: check_drbd(t, "drbd-fence-peer", "crm-fence-peer.sh");
+	return why ?: foresee_return(t, state) ?
+					       : check_drbd(t, "drbd-fence-peer", "crm-fence-peer.sh");
 }

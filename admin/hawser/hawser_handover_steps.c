@@ -154,6 +154,21 @@ static const char *would_stop(struct takeover *t, const char *unused)
 	return task_failure(actions);
 }
 
+/* After a reboot, a ping has set no attribute. Pacemaker would stop the services that need it, and only then start it. */
+static const char *start_sensors(const struct takeover *t, const json_t *status)
+{
+	const char *why = NULL;
+
+	FOR_EACH(p, primitives(t)) {
+		const json_t *active = json_object_get(json_object_get(status, "active"), task_string(p, "id"));
+
+		FOR_EACH(node, strcmp(task_string(p, "kind"), TAKEOVER_SENSOR) || task_flag(p, "stopped") ? NULL : t->nodes)
+			if (!why && !task_has(active, json_string_value(node)))
+				why = task_failure(takeover_ask(t, json_string_value(node), "sense", p));
+	}
+	return why;
+}
+
 /* A Pacemaker that was stopped has only its own probes, and may not have recognised what Hawser has started. */
 static const char *thaw(struct takeover *t)
 {
@@ -163,7 +178,9 @@ static const char *thaw(struct takeover *t)
 	if (why || !task_flag(status, "maintenance"))
 		return why;
 	if (task_flag(t->record, "was_stopped")) {
-		if ((why = takeover_compare(t, status)) || (!t->force && (why = await(t, ATTRIBUTES_S, would_stop, NULL))))
+		if ((why = takeover_compare(t, status) ?: start_sensors(t, status)))
+			return why;
+		if ((why = await(t, ATTRIBUTES_S, would_stop, NULL)) && !t->force)
 			return why;
 		FOR_EACH(move, json_object_get(takeover_pacemaker_foresee(NULL), "moves"))
 			printf("  By Pacemaker's own rules, %s.\n", json_string_value(move));

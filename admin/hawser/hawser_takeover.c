@@ -64,18 +64,24 @@ static const char *walk(struct takeover *t, int i, bool back, bool only_shows)
 						 : takeover_tell_all(t, TAKEOVER_LAST_ORDER, json_pack("{s:b}", "forget", back));
 }
 
-static void print_services(const struct takeover *t)
+static void print_services(const struct takeover *t, bool back)
 {
 	const json_t *restarts = hawser_restarting_services(t);
-	json_t *others = json_array();
+	json_t *others = json_array(), *value;
+	const char *name;
 
 	FOR_EACH(service, json_object_get(t->record, "services"))
-		if (!task_has(restarts, json_string_value(service)))
+		if (!task_has(restarts, json_string_value(service)) && !json_object_get(t->changes, json_string_value(service)))
 			json_array_append(others, service);
 	if (json_array_size(others))
 		printf("These keep running: %s\n", task_join(others, ", "));
 	if (json_array_size(restarts))
 		printf("These must restart, and are down while the managers change: %s\n", task_join(restarts, ", "));
+	json_object_foreach(t->changes, name, value)
+		puts(json_string_value(value));
+	json_object_foreach(json_object_get(t->record, "enabled"), name, value)
+		if (!back && !task_has(value, "pacemaker"))
+			printf("Hawser will start when %s boots, which Pacemaker did not.\n", name);
 	puts("No service fails over while the steps run.");
 }
 
@@ -92,18 +98,6 @@ static enum hawser_exit recover(struct takeover *t, const char *why, bool back)
 	if ((why = walk(t, at, true, false)))
 		return hawser_fail("%s\n" HOW_TO_GO_ON, why);
 	return hawser_fail("Pacemaker manages the cluster as before");
-}
-
-/* Only what runs has to run afterwards. */
-static void note_running(struct takeover *t)
-{
-	const json_t *state = task_json(TASK_RUN("clustat", "--json"));
-	json_t *ids = json_array();
-
-	FOR_EACH(p, json_object_get(t->record, "primitives"))
-		if (task_with(hawser_service_rows(state, task_string(p, "service")), "state_name", "started"))
-			task_push(ids, task_string(p, "id"));
-	json_object_set_new(t->record, "services", takeover_services_of(json_object_get(t->record, "primitives"), ids));
 }
 
 static const char *check(struct takeover *t, const struct hawser_args *a, bool back)
@@ -127,7 +121,6 @@ static const char *check(struct takeover *t, const struct hawser_args *a, bool b
 		printf("An earlier run has stopped at: %s.\n", hawser_steps[at].title);
 		return NULL;
 	}
-	note_running(t);
 	return hawser_check_return(t);
 }
 
@@ -137,6 +130,8 @@ static enum hawser_exit is_there(const struct takeover *t, bool back)
 
 	if (back && !clu_running_pacemaker())
 		return hawser_fail("no node has the record of a takeover, so there is no way back");
+	if (!back && !clu_running("rgmanager"))
+		return hawser_fail("the takeover is done, but %s", hawser_why_no_cluster());
 	if ((why = takeover_tell_all(t, TAKEOVER_LAST_ORDER, json_pack("{s:b}", "forget", back))))
 		return hawser_fail("%s", why);
 	printf("%s manages the cluster already.\n", back ? "Pacemaker" : "Hawser");
@@ -151,6 +146,9 @@ static enum hawser_exit lead(struct takeover *t, const struct hawser_args *a)
 
 	if ((why = takeover_load(t)))
 		return hawser_fail("%s", why);
+	/* Somebody has gone back by hand. */
+	if (position(t) == n_steps() && clu_running_pacemaker() && !takeover_is_gone(t, "hawser"))
+		task_set(t->record, "step", "");
 	if (position(t) == (back ? -1 : n_steps()))
 		return is_there(t, back);
 	if (position(t) == -1)
@@ -158,7 +156,7 @@ static enum hawser_exit lead(struct takeover *t, const struct hawser_args *a)
 	if ((why = check(t, a, back)))
 		return hawser_fail("%s\nNothing was changed.", why);
 	first = position(t) < 0 ? 0 : position(t) - (position(t) == n_steps());
-	print_services(t);
+	print_services(t, back);
 	if (task_flag(a->options, "check") || hawser_may_ask(a))
 		(void)walk(t, first, back, true);
 	if (task_flag(a->options, "check"))
@@ -201,8 +199,8 @@ static enum hawser_exit offer(const struct hawser_args *a, const char *node)
 static enum hawser_exit takeover(const struct hawser_args *a)
 {
 	const char *node = own_name() ?: task_hostname();
-	struct takeover t = { json_pack("[{s:s}]", "name", node), json_array(), NULL, task_flag(a->options, "force"),
-		task_flag(a->options, "empty-unlogged") };
+	struct takeover t = { json_pack("[{s:s}]", "name", node), json_array(), NULL, json_object(),
+		task_flag(a->options, "force"), task_flag(a->options, "empty-unlogged") };
 
 	if (!own_name() && !task_flag(a->options, "back") && !task_flag(a->options, "offer"))
 		return hawser_fail("Pacemaker does not run on this node, so there is nothing to take over; start it, or make a new "

@@ -16,10 +16,11 @@
  *   enabled     for each node, its enabled units of Pacemaker
  *   imported    the cluster.conf that was made of the CIB
  *   xml         the same; on the way back, the version that was in force
- *   primitives  of the CIB: id, class, agent, kind, service, resource (TYPE:NAME), folder (of pgsql's lock)
+ *   primitives  of the CIB: id, class, agent, kind, stopped, service, resource (TYPE:NAME), folder (of pgsql's lock)
  *   restarts    the ids of the primitives that the old manager stops, and the new one starts
  *   services    those that ran under the old manager
  *   primaries   for each replicated service, the node of its primary
+ *   was_stopped Pacemaker has been stopped since it last managed the cluster
  *   named       the replicated services whose primary Hawser has on record
  *
  * Functions that return text give the reason for their failure, or NULL.
@@ -37,6 +38,7 @@
 #define TAKEOVER_PLAIN "plain"
 #define TAKEOVER_REPLICA "replica"
 #define TAKEOVER_UNIT "unit" /* a daemon that cannot outlive corosync */
+#define TAKEOVER_SENSOR "sensor" /* it sets a node attribute that rules read */
 
 /* ---- takeover_judge.c: pure ---- */
 
@@ -53,6 +55,12 @@ json_t *takeover_differences(const json_t *primitives, const json_t *status, con
 void takeover_add_siblings(const json_t *primitives, json_t *ids);
 /* The services of these primitives, each once. */
 json_t *takeover_services_of(const json_t *primitives, const json_t *ids);
+/* For each service that Hawser would move or start where Pacemaker does not, the sentence that says so. */
+json_t *takeover_changes(const xmlNode *root, const json_t *primitives, const json_t *status);
+/* A sentence on a resource that a service has in `after`, and lacks in `before`. NULL: there is none. */
+const char *takeover_added_resource(const xmlNode *before, const xmlNode *after);
+/* NULL: the file has none of that name, "service:web" or "vm:guest". */
+const xmlNode *takeover_service(const xmlNode *root, const char *name);
 /* In maintenance mode, and patient with nodes that start late. */
 const char *takeover_interim_conf(const xmlNode *root);
 /* The reverse, with the values of `wanted`. */
@@ -66,6 +74,7 @@ const char *takeover_pacemaker_settle(void); /* waits until it has nothing to do
 const char *takeover_pacemaker_maintenance(bool on);
 /* What it would do out of maintenance mode, with these primitives stopped: takeover_read_actions(). */
 json_t *takeover_pacemaker_foresee(const json_t *stopped);
+const char *takeover_pacemaker_force_start(const char *id); /* on this node, also in maintenance mode */
 const char *takeover_pacemaker_hold(const char *id, bool stopped);
 /* The next start promotes the copy on that node. */
 const char *takeover_pacemaker_prefer(const json_t *primitive, const json_t *nodes, const char *primary);
@@ -82,6 +91,7 @@ struct takeover {
 	json_t *machines; /* "name" and "code"; the first is this one, without a code */
 	json_t *nodes; /* their names */
 	json_t *record;
+	json_t *changes; /* by service or node: what the new manager will do of its own accord */
 	bool force, empty_unlogged;
 };
 

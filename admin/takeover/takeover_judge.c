@@ -188,6 +188,68 @@ void takeover_add_siblings(const json_t *primitives, json_t *ids)
 			add_once(ids, task_string(primitive, "id"));
 }
 
+const xmlNode *takeover_service(const xmlNode *root, const char *name)
+{
+	const char *colon = strchr(name, ':');
+
+	return colon ? task_named(root, task_begins(name, "vm:") ? "rm/vm" : "rm/service", colon + 1) : NULL;
+}
+
+/* The node to which a failback would take the service; NULL: none. */
+static const char *better_node(const xmlNode *root, const xmlNode *service, const char *owner)
+{
+	const xmlNode *domain = task_named(root, "rm/failoverdomains/failoverdomain[@ordered != 0 and not(@nofailback != 0)]",
+		task_attr(service, "domain"));
+	const xmlNode *best = task_first(domain, "failoverdomainnode[not(@priority > ../failoverdomainnode/@priority)]");
+	const xmlNode *own = task_named(domain, "failoverdomainnode", owner);
+
+	if (!best || task_first(service, "self::*[@nofailback != 0 or @instances or @replication]"))
+		return NULL;
+	return own && !strcmp(task_attr(own, "priority"), task_attr(best, "priority")) ? NULL : task_attr(best, "name");
+}
+
+/* Pacemaker also weighs failures and attributes, which cluster.conf does not carry. */
+json_t *takeover_changes(const xmlNode *root, const json_t *primitives, const json_t *status)
+{
+	json_t *changes = json_object();
+
+	FOR_EACH(p, primitives) {
+		const char *name = task_string(p, "service"), *better;
+		const json_t *owner = json_array_get(json_object_get(json_object_get(status, "active"), task_string(p, "id")), 0);
+		const xmlNode *service = takeover_service(root, name);
+
+		if (service && !owner && !task_first(service, "self::*[@autostart = 0]"))
+			task_set(changes, name, task_format("%s does not run now, and Hawser will try to start it.", name));
+		if (service && owner && (better = better_node(root, service, json_string_value(owner))))
+			task_set(changes, name,
+				task_format("%s will move to %s, its preferred node. nofailback=\"1\" in its domain prevents that.",
+					name, better));
+	}
+	return changes;
+}
+
+static json_t *resources_of(const xmlNode *service)
+{
+	json_t *names = json_array();
+
+	for (xmlNode **r = task_all(service, "descendant::*[not(ancestor-or-self::action or ancestor-or-self::track)]"); *r; r++)
+		task_push(names, task_format("%s:%s", (*r)->name, task_attr(*r, *task_attr(*r, "name") ? "name" : "address")));
+	return names;
+}
+
+const char *takeover_added_resource(const xmlNode *before, const xmlNode *after)
+{
+	for (xmlNode **s = task_all(after, "rm/service | rm/vm"); *s; s++) {
+		const char *name = task_format("%s:%s", (*s)->name, task_attr(*s, "name"));
+		const xmlNode *former = takeover_service(before, name);
+
+		FOR_EACH(resource, former ? resources_of(*s) : NULL)
+			if (!task_has(resources_of(former), json_string_value(resource)))
+				return task_format("%s has %s, which Pacemaker does not know", name, json_string_value(resource));
+	}
+	return NULL;
+}
+
 static const struct interim {
 	const char *when, *section, *attribute, *value;
 } interim[] = {

@@ -144,7 +144,7 @@ static json_t *postgres(const json_t *request)
 		if (n + 1 < sizeof(argv) / sizeof(argv[0]))
 			argv[n++] = json_string_value(word);
 	said = task_run(TAKEOVER_ORDER_S - TASK_TOOL_S, task_string(request, "password"), argv);
-	return outcome(said.code ? task_join(task_split(said.err, "\n"), " ") : NULL);
+	return said.code ? outcome(task_join(task_split(said.err, "\n"), " ")) : json_pack("{s:s}", "note", said.out);
 }
 
 /* The records of an earlier life of Hawser would name old primaries and versions. Nothing is deleted. */
@@ -272,6 +272,11 @@ static json_t *unlock(const json_t *request)
 	return outcome(*folder ? remove_file(task_format("%s/PGSQL.lock", folder)) : NULL);
 }
 
+static json_t *sense(const json_t *request)
+{
+	return outcome(takeover_pacemaker_force_start(task_string(request, "id")));
+}
+
 static json_t *receive(const json_t *request)
 {
 	const json_t *result = json_object_get(request, "conf") ? setup_receive(request) : setup_create(request);
@@ -300,6 +305,7 @@ static const struct order {
 	{ "take-units", take_units },
 	{ "give-units", give_units },
 	{ "unlock", unlock },
+	{ "sense", sense },
 	{ TAKEOVER_LAST_ORDER, end },
 	{ 0 },
 };

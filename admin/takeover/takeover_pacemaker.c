@@ -53,6 +53,11 @@ const char *takeover_pacemaker_maintenance(bool on)
 		on ? "--update=true" : "--update=false"));
 }
 
+const char *takeover_pacemaker_force_start(const char *id)
+{
+	return failure(TASK_RUN(SBIN "crm_resource", "--resource", id, "--force-start", "--force"));
+}
+
 static const char *own_set(const char *id)
 {
 	return task_format("hawser-takeover-%s", id);

@@ -2,6 +2,7 @@
 /* What the leading node asks of all nodes. */
 #include "config.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "setup.h"
@@ -119,8 +120,10 @@ static const char *on_each_copy(const struct takeover *t, const xmlNode *databas
 	const json_t *copies = domain ? task_values(domain, "failoverdomainnode/@name") : t->nodes;
 	const bool adopts = !strcmp(verb, "adopt");
 	char password[TASK_SECRET_SIZE];
-	const char *why = task_random(password) < 0 ? "GnuTLS cannot make a password" : NULL;
+	const json_t *result;
 
+	if (task_random(password) < 0)
+		return "GnuTLS cannot make a password";
 	FOR_EACH(node, copies) {
 		json_t *words = database_words(task_attr(database, "config_file"));
 		const json_t *request = json_pack("{s:o, s:s}", "words", words, "password", password);
@@ -133,9 +136,12 @@ static const char *on_each_copy(const struct takeover *t, const xmlNode *databas
 		FOR_EACH(peer, adopts ? copies : NULL)
 			if (!json_equal(peer, node))
 				json_array_append(words, peer);
-		why = why ?: task_failure(takeover_ask(t, json_string_value(node), "postgres", request));
+		if (task_failure(result = takeover_ask(t, json_string_value(node), "postgres", request)))
+			return task_failure(result);
+		FOR_EACH(line, task_split(task_string(result, "note"), "\n"))
+			printf("  %s: %s\n", json_string_value(node), json_string_value(line));
 	}
-	return why;
+	return NULL;
 }
 
 const char *takeover_postgres(const struct takeover *t, const char *verb, bool check)

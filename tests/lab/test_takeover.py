@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from hawserlab import lab_postgres, lab_site, wait_for
+from hawserlab import LabError, lab_postgres, lab_site, wait_for
 from hawserlab.lab_conf import CLUSTER_CONF, URL
 from hawserlab.lab_site import DB_VIP, SLOW, placement, sh
 
@@ -102,6 +102,9 @@ class TestPair:
         sh(n1, "hawser import --output /etc/edited.conf")
         n1.write("/etc/edited.conf", n1.read("/etc/edited.conf").replace(" workdir=", ' pidfile="/run/x" workdir='))
         assert "Pacemaker runs worker on n2, but the probe" in takeover(n1, "/etc/edited.conf", 1, code)
+        sh(n1, "hawser import --force --output /etc/edited.conf; sed -i 's,</fencedevices>,"
+           '<fencedevice name="pill" agent="fence_sbd" devices="/dev/null"/>&,\' /etc/edited.conf')
+        assert "would then fence nobody" in takeover(n1, "--force /etc/edited.conf", 1, code)
         assert sh(n1, "cibadmin -Q -o configuration") == before and is_pacemakers(pair)
 
     def test_the_services_go_to_hawser_and_back_undisturbed(self, pair):
@@ -124,7 +127,7 @@ class TestPair:
                 child.stdin.close()
                 assert any(line.startswith(f"{number}. ") for line in child.stdout)
                 serial = json.loads(n2.read("/var/lib/hawser/takeover.json"))["serial"]
-                with contextlib.suppress(AssertionError):  # the step may have been on record already
+                with contextlib.suppress(LabError):  # the step may have been on record already
                     wait_for(lambda: json.loads(n2.read("/var/lib/hawser/takeover.json"))["serial"] > serial, "", 2)
                 n1.kill("hawser", 9)
 

@@ -125,6 +125,34 @@ static void the_interim_file_fences_no_late_node_and_is_undone_exactly(void **st
 	assert_true(task_same(parse(takeover_final_conf(interim, wanted)), wanted));
 }
 
+#define DOMAIN(more)                                                                                                               \
+	"<cluster><rm><failoverdomains><failoverdomain name='d' ordered='1' " more "><failoverdomainnode name='n1' priority='2'/>" \
+	"<failoverdomainnode name='n2' priority='1'/></failoverdomain></failoverdomains><service name='web' domain='d'/>"
+
+static void a_failback_and_a_start_are_foreseen(void **state)
+{
+	const json_t *all = json("[" PRIMITIVE("ip", "service:web") "," PRIMITIVE("mail", "service:mail") "]");
+	const xmlNode *eager = parse(DOMAIN("") "<service name='mail'/></rm></cluster>");
+	const xmlNode *calm = parse(DOMAIN("nofailback='1'") "<service name='mail' autostart='0'/></rm></cluster>");
+	const json_t *changes = takeover_changes(eager, all, status("false", NODES, WEB));
+
+	assert_non_null(strstr(task_string(changes, "service:web"), "will move to n2"));
+	assert_non_null(strstr(task_string(changes, "service:mail"), "will try to start"));
+	assert_null(json_object_get(takeover_changes(eager, all, status("false", NODES, RUNS("ip", "n2", ""))), "service:web"));
+	assert_int_equal(json_object_size(takeover_changes(calm, all, status("false", NODES, WEB))), 0);
+}
+
+static void a_resource_that_pacemaker_lacks_is_found(void **state)
+{
+	const xmlNode *before = parse("<cluster><rm><service name='a'><ocf name='x'/></service></rm></cluster>");
+	const xmlNode *more = parse("<cluster><rm><service name='a'><ocf name='x'/><ip address='::1'/></service></rm></cluster>");
+
+	assert_null(takeover_added_resource(before,
+		parse("<cluster><rm><service name='a'><ocf name='x' p='1'><action name='stop'/></ocf></service>"
+		      "<service name='b'><ocf name='y'/></service></rm></cluster>")));
+	assert_string_equal(takeover_added_resource(before, more), "service:a has ip:::1, which Pacemaker does not know");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -132,6 +160,8 @@ int main(void)
 		cmocka_unit_test(an_unsteady_cluster_has_obstacles),
 		cmocka_unit_test(each_difference_between_the_probes_and_pacemaker_is_named),
 		cmocka_unit_test(a_service_restarts_whole),
+		cmocka_unit_test(a_failback_and_a_start_are_foreseen),
+		cmocka_unit_test(a_resource_that_pacemaker_lacks_is_found),
 		cmocka_unit_test(the_interim_file_fences_no_late_node_and_is_undone_exactly),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -55,7 +55,7 @@ json_t *takeover_differences(const json_t *primitives, const json_t *status, con
 void takeover_add_siblings(const json_t *primitives, json_t *ids);
 /* The services of these primitives, each once. */
 json_t *takeover_services_of(const json_t *primitives, const json_t *ids);
-/* For each service that Hawser would move or start where Pacemaker does not, the sentence that says so. */
+/* For each service that Hawser would start although Pacemaker does not, the sentence that says so. */
 json_t *takeover_changes(const xmlNode *root, const json_t *primitives, const json_t *status);
 /* A sentence on a resource that a service has in `after`, and lacks in `before`. NULL: there is none. */
 const char *takeover_added_resource(const xmlNode *before, const xmlNode *after);

@@ -195,35 +195,17 @@ const xmlNode *takeover_service(const xmlNode *root, const char *name)
 	return colon ? task_named(root, task_begins(name, "vm:") ? "rm/vm" : "rm/service", colon + 1) : NULL;
 }
 
-/* The node to which a failback would take the service; NULL: none. */
-static const char *better_node(const xmlNode *root, const xmlNode *service, const char *owner)
-{
-	const xmlNode *domain = task_named(root, "rm/failoverdomains/failoverdomain[@ordered != 0 and not(@nofailback != 0)]",
-		task_attr(service, "domain"));
-	const xmlNode *best = task_first(domain, "failoverdomainnode[not(@priority > ../failoverdomainnode/@priority)]");
-	const xmlNode *own = task_named(domain, "failoverdomainnode", owner);
-
-	if (!best || task_first(service, "self::*[@nofailback != 0 or @instances or @replication]"))
-		return NULL;
-	return own && !strcmp(task_attr(own, "priority"), task_attr(best, "priority")) ? NULL : task_attr(best, "name");
-}
-
-/* Pacemaker also weighs failures and attributes, which cluster.conf does not carry. */
+/* Pacemaker also weighs failures and attributes, which cluster.conf does not carry. No service that runs is moved. */
 json_t *takeover_changes(const xmlNode *root, const json_t *primitives, const json_t *status)
 {
 	json_t *changes = json_object();
 
 	FOR_EACH(p, primitives) {
-		const char *name = task_string(p, "service"), *better;
-		const json_t *owner = json_array_get(json_object_get(json_object_get(status, "active"), task_string(p, "id")), 0);
-		const xmlNode *service = takeover_service(root, name);
+		const char *name = task_string(p, "service");
+		const json_t *nodes = json_object_get(json_object_get(status, "active"), task_string(p, "id"));
 
-		if (service && !owner && !task_first(service, "self::*[@autostart = 0]"))
+		if (!json_array_size(nodes) && task_first(takeover_service(root, name), "self::*[not(@autostart = 0)]"))
 			task_set(changes, name, task_format("%s does not run now, and Hawser will try to start it.", name));
-		if (service && owner && (better = better_node(root, service, json_string_value(owner))))
-			task_set(changes, name,
-				task_format("%s will move to %s, its preferred node. nofailback=\"1\" in its domain prevents that.",
-					name, better));
 	}
 	return changes;
 }

@@ -125,20 +125,15 @@ static void the_interim_file_fences_no_late_node_and_is_undone_exactly(void **st
 	assert_true(task_same(parse(takeover_final_conf(interim, wanted)), wanted));
 }
 
-#define DOMAIN(more)                                                                                                               \
-	"<cluster><rm><failoverdomains><failoverdomain name='d' ordered='1' " more "><failoverdomainnode name='n1' priority='2'/>" \
-	"<failoverdomainnode name='n2' priority='1'/></failoverdomain></failoverdomains><service name='web' domain='d'/>"
-
-static void a_failback_and_a_start_are_foreseen(void **state)
+static void a_start_that_pacemaker_does_not_make_is_foreseen(void **state)
 {
 	const json_t *all = json("[" PRIMITIVE("ip", "service:web") "," PRIMITIVE("mail", "service:mail") "]");
-	const xmlNode *eager = parse(DOMAIN("") "<service name='mail'/></rm></cluster>");
-	const xmlNode *calm = parse(DOMAIN("nofailback='1'") "<service name='mail' autostart='0'/></rm></cluster>");
+	const xmlNode *eager = parse("<cluster><rm><service name='web'/><service name='mail'/></rm></cluster>");
+	const xmlNode *calm = parse("<cluster><rm><service name='web'/><service name='mail' autostart='0'/></rm></cluster>");
 	const json_t *changes = takeover_changes(eager, all, status("false", NODES, WEB));
 
-	assert_non_null(strstr(task_string(changes, "service:web"), "will move to n2"));
+	assert_int_equal(json_object_size(changes), 1);
 	assert_non_null(strstr(task_string(changes, "service:mail"), "will try to start"));
-	assert_null(json_object_get(takeover_changes(eager, all, status("false", NODES, RUNS("ip", "n2", ""))), "service:web"));
 	assert_int_equal(json_object_size(takeover_changes(calm, all, status("false", NODES, WEB))), 0);
 }
 
@@ -160,7 +155,7 @@ int main(void)
 		cmocka_unit_test(an_unsteady_cluster_has_obstacles),
 		cmocka_unit_test(each_difference_between_the_probes_and_pacemaker_is_named),
 		cmocka_unit_test(a_service_restarts_whole),
-		cmocka_unit_test(a_failback_and_a_start_are_foreseen),
+		cmocka_unit_test(a_start_that_pacemaker_does_not_make_is_foreseen),
 		cmocka_unit_test(a_resource_that_pacemaker_lacks_is_found),
 		cmocka_unit_test(the_interim_file_fences_no_late_node_and_is_undone_exactly),
 	};

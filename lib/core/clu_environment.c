@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_secret.h"
+
 #define FIRST "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 #define MAX_NAME 255
 #define MAX_VALUE 4096
@@ -37,14 +39,32 @@ const char *clu_variable_fault(const struct clu_node *variable)
 	return NULL;
 }
 
+static const struct clu_node *first_variable(const struct clu_node *any)
+{
+	while (any && clu_node_parent(any))
+		any = clu_node_parent(any);
+	return clu_node_path(any, "environment/variable");
+}
+
+size_t clu_environment_secret_at(const struct clu_node *any, const char *text, size_t len, size_t at)
+{
+	size_t longest = 0;
+
+	for (const struct clu_node *v = first_variable(any); v; v = clu_node_next(v, "variable")) {
+		const char *name = clu_node_attr(v, "name"), *value = clu_node_attr(v, "value");
+		size_t n = name && value ? clu_secret_at(name, value, text, len, at) : 0;
+
+		longest = n > longest ? n : longest;
+	}
+	return longest;
+}
+
 int clu_environment_read(const struct clu_node *any, struct clu_environment *ret)
 {
 	unsigned n = 0;
 
 	*ret = (struct clu_environment){ { NULL } };
-	while (any && clu_node_parent(any))
-		any = clu_node_parent(any);
-	for (const struct clu_node *v = clu_node_path(any, "environment/variable"); v; v = clu_node_next(v, "variable")) {
+	for (const struct clu_node *v = first_variable(any); v; v = clu_node_next(v, "variable")) {
 		struct clu_buf text = CLU_BUF_INIT;
 
 		if (clu_variable_fault(v))

@@ -18,4 +18,7 @@ const char *clu_variable_fault(const struct clu_node *variable);
 int clu_environment_read(const struct clu_node *any, struct clu_environment *ret);
 void clu_environment_free(struct clu_environment *e);
 
+/* For an agent's output: the length of a variable's password or key that stands at `at` in the text; 0: none. */
+size_t clu_environment_secret_at(const struct clu_node *any, const char *text, size_t len, size_t at);
+
 #endif

@@ -101,7 +101,7 @@ static size_t secret_at(const struct fence_step *s, struct line l, size_t at)
 {
 	const struct clu_node *const elements[] = { s ? s->xml : NULL, s ? s->def : NULL };
 	const char *name, *value;
-	size_t longest = 0;
+	size_t longest = clu_environment_secret_at(elements[0], l.text, l.len, at);
 
 	for (unsigned e = 0; e < 2; e++) {
 		for (unsigned i = 0; elements[e] && clu_node_attr_at(elements[e], i, &name, &value); i++) {

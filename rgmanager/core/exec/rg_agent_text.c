@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_environment.h"
 #include "clu_secret.h"
 #include "rg_exec_priv.h"
 
@@ -46,13 +47,16 @@ static const char *error_start(const char *tail, const char *last)
 static void append_output(struct clu_buf *b, const struct rg_inst *i, const char *line)
 {
 	size_t len = strcspn(line, "\n");
+	const struct rg_inst *root = i;
 	bool any = false;
 
+	while (root->parent)
+		root = root->parent;
 	for (unsigned k = 0; k < i->meta->n_params; k++)
 		any = any ||
 		      (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
 	for (size_t at = 0; at < len && b->len < RG_WHY_MAX;) {
-		size_t secret = 0;
+		size_t secret = root->conf ? clu_environment_secret_at(clu_conf_root(root->conf), line, len, at) : 0;
 
 		for (unsigned k = 0; any && k < i->meta->n_params; k++) {
 			size_t n = i->values[k].value ? clu_secret_at(i->values[k].name, i->values[k].value, line, len, at) : 0;

@@ -242,10 +242,13 @@ static void test_agents_get_the_environment(void **state)
 {
 	struct fence_plan *p = plan("<fence><method name='1'><device name='d'/></method></fence>",
 		"<fencedevice name='d' agent='a'/></fencedevices><environment><variable name='PATH' value='/x'/>"
-		"<variable name='https_proxy' value='http://p'/></environment><fencedevices>",
+		"<variable name='https_proxy' value='http://me:hush@p'/></environment><fencedevices>",
 		FENCE_PLAN_STATUS);
+	char line[100];
 
-	assert_string_equal(p->methods[0].steps[0].env[0], "https_proxy=http://p");
+	fence_error_line(&p->methods[0].steps[0], "no answer from me:hush@p", line, sizeof(line));
+	assert_string_equal(line, "no answer from me:***@p");
+	assert_string_equal(p->methods[0].steps[0].env[0], "https_proxy=http://me:hush@p");
 	assert_null(p->methods[0].steps[0].env[1]);
 	fence_plan_free(p);
 }

@@ -31,9 +31,11 @@ static bool is_xml_text(const char *text, size_t len)
 {
 	for (size_t at = 0; at < len;) {
 		int n = len - at < 4 ? (int)(len - at) : 4, c = xmlGetUTF8Char((const xmlChar *)text + at, &n);
-		xmlChar shortest[4];
+		int shortest = 1 + (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
+		unsigned char lead = (unsigned char)text[at];
 
-		if (c < 0 || !IS_CHAR(c) || xmlCopyCharMultiByte(shortest, c) != n || memcmp(shortest, text + at, (size_t)n))
+		/* libxml2 2.9 also decodes overlong forms, and a continuation byte in the first place. */
+		if (c < 0 || !IS_CHAR(c) || n != shortest || (lead >= 0x80 && lead < 0xc2) || lead > 0xf4)
 			return false;
 		at += (size_t)n;
 	}

@@ -38,10 +38,11 @@ void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
 	uint32_t word = words[h->fos][h->state == PULSE_STANDBY];
 	uint8_t flags = (h->primary ? FLAG_PRIMARY : 0) | (h->wants_failback ? FLAG_FAILBACK : 0) |
 			(h->ending ? FLAG_ENDING : 0) | (h->fos ? FLAG_FOS : 0);
-	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->fitness.health, flags, 0, htobe64(h->incarnation),
+	struct wire w = { { 0 }, (uint8_t)h->state, (uint8_t)h->fitness.health, flags, 0, htobe64(h->incarnation),
 		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest),
 		htobe32(reach->plan), reach->lost_networks, reach->servers, h->fitness.was_cut_off, reach->failed_tracks };
 
+	memcpy(w.magic, MAGIC, sizeof(w.magic));
 	if (h->piranha)
 		clu_buf_append(ret, &word, sizeof(word));
 	else

@@ -35,23 +35,25 @@ static const struct rule {
 	{ "drbd", CLU_Q_DRBD, .attr = "resource" },
 	{ "mdraid ocf:mdraid ocf:Raid1", CLU_Q_PROGRAM, .otherwise = "mdadm", .package = "mdadm" },
 	{ "mdraid", CLU_Q_FILE, .attr = "mdadm_conf" },
-	{ "iscsi", CLU_Q_PROGRAM, .otherwise = "iscsiadm", .package = "open-iscsi" },
-	{ "nfsexport nfsclient nfsserver", CLU_Q_PROGRAM, .otherwise = "exportfs", .package = "nfs-kernel-server" },
-	{ "vm", CLU_Q_PROGRAM, .otherwise = "virsh", .package = "libvirt-clients" },
+	{ "iscsi", CLU_Q_PROGRAM, .otherwise = "iscsiadm", .package = "open-iscsi (RHEL: iscsi-initiator-utils)" },
+	{ "nfsexport nfsclient nfsserver", CLU_Q_PROGRAM, .otherwise = "exportfs",
+		.package = "nfs-kernel-server (RHEL: nfs-utils)" },
+	{ "vm", CLU_Q_PROGRAM, .otherwise = "virsh", .package = "libvirt-clients (RHEL: libvirt-client)" },
 	{ "lvs", CLU_Q_PROGRAM, .otherwise = "lvsd" },
 	{ "apache", CLU_Q_PROGRAM, "httpd", "/usr/sbin/apache2\t/usr/sbin/httpd\t/usr/sbin/httpd2\t/opt/IBMHTTPServer/bin/httpd",
-		"apache2", true },
+		"apache2 (RHEL: httpd)", true },
 	{ "nginx", CLU_Q_PROGRAM, .attr = "httpd", .package = "nginx" },
 	{ "apache nginx samba mysql mariadb named openldap " POSTGRES, CLU_Q_FILE, .attr = "config_file" },
-	{ "mysql mariadb", CLU_Q_PROGRAM, .otherwise = "mariadbd\tmysqld", .package = "mariadb-server" },
+	{ "mysql mariadb", CLU_Q_PROGRAM, .otherwise = "mariadbd\tmysqld\t/usr/libexec/mariadbd\t/usr/libexec/mysqld",
+		.package = "mariadb-server" },
 	{ POSTGRES, CLU_Q_PROGRAM, .otherwise = "/usr/lib/postgresql/*/bin/postgres\t/usr/pgsql-*/bin/postgres\t/usr/bin/postgres",
-		.package = "postgresql" },
+		.package = "postgresql (RHEL: postgresql-server)" },
 	{ POSTGRES, CLU_Q_USER, .attr = "postmaster_user", .otherwise = "postgres" },
-	{ "named", CLU_Q_PROGRAM, .otherwise = "named", .package = "bind9" },
-	{ "openldap", CLU_Q_PROGRAM, .otherwise = "slapd", .package = "slapd" },
+	{ "named", CLU_Q_PROGRAM, .otherwise = "named", .package = "bind9 (RHEL: bind)" },
+	{ "openldap", CLU_Q_PROGRAM, .otherwise = "slapd", .package = "slapd (RHEL: openldap-servers)" },
 	{ "samba smb", CLU_Q_PROGRAM, .otherwise = "smbd", .package = "samba" },
 	{ TOMCAT, CLU_Q_FILE, "config_file", "/usr/share/tomcat*/bin/catalina.sh\t/etc/tomcat*/tomcat*.conf\t/etc/default/tomcat*",
-		"tomcat10", true },
+		"tomcat10 (RHEL: tomcat)", true },
 	{ TOMCAT, CLU_Q_FILE, .attr = "catalina_base" },
 	{ TOMCAT, CLU_Q_USER, .attr = "tomcat_user" },
 	{ ORACLE, CLU_Q_USER, .attr = "user" },
@@ -247,7 +249,10 @@ static void need_iscsi_daemon(struct clu_needs *of)
 static const struct clu_need free_ports = { CLU_Q_PORTS, .origin = CLU_NEED_OF_NODE };
 static const struct clu_need not_at_boot = { .question = CLU_Q_BOOT_UNIT };
 
-/* The package's unit is the same server if it runs by the same files. Debian has a unit for each PostgreSQL cluster. */
+/*
+ * The package's unit is the same server if it runs by the same files. Debian has a unit for each PostgreSQL cluster,
+ * and PGDG's RPMs have one for each version.
+ */
 static void need_package_at_rest(struct clu_needs *of, const struct server *s, const char *file)
 {
 	char version[16], name[NAME_MAX_BYTES];
@@ -255,6 +260,9 @@ static void need_package_at_rest(struct clu_needs *of, const struct server *s, c
 
 	if (is_postgres && file && sscanf(file, DEBIAN_POSTGRES "%15[0-9.]/%200[^/]", version, name) == 2)
 		ask(of, not_at_boot, "postgresql@%s-%s.service", version, name);
+	else if (is_postgres && file && sscanf(file, "/var/lib/pgsql/%15[0-9]/%200[^/]", version, name) == 2 &&
+		 !strcmp(name, "data"))
+		ask(of, not_at_boot, "postgresql-%s.service", version);
 	else if (is_postgres && !file)
 		ask(of, not_at_boot, CLU_PREFLIGHT_USUAL_POSTGRES);
 	else if (!s->shares && (!file || is_among(file, s->files)))

@@ -132,6 +132,18 @@ def bystander(node):
     return sh(node, "tail -f /dev/null & echo $!")
 
 
+@pytest.mark.parametrize("kind", cases(["tomcat"], []))
+def test_the_package_of_rhel_has_no_catalina_sh(node, templates, kind):
+    a = make_server(node, templates, kind, "a", NAMES["a"], "/var/a")
+    sh(node, "mkdir -p /var/rhel/bin; ln -s /usr/share/tomcat10/lib /var/rhel; "
+       "ln -s /usr/share/tomcat10/bin/*.jar /var/rhel/bin; echo CATALINA_HOME=/var/rhel >>/var/a/conf")
+    a.do("start")
+    assert [who_answers(node, kind, ip) for ip in IPS.values()] == ["a", ""]
+    a.do("monitor")
+    a.stop_twice()
+    assert not node.pids_of("java")
+
+
 @pytest.mark.parametrize("kind", cases(SERVERS, ["nginx", "postgres"]))
 def test_server(node, templates, kind):
     program = SERVERS[kind].program

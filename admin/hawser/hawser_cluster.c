@@ -15,6 +15,7 @@
 #include "clu_path.h"
 #include "clu_running.h"
 #include "query.h"
+#include "takeover.h"
 #include "setup.h"
 
 #define JOIN_MS 180000
@@ -27,6 +28,10 @@ static json_t *look(void)
 
 const char *hawser_why_no_cluster(void)
 {
+	const char *step = task_string(takeover_record(), "step");
+
+	if (*step && strcmp(step, TAKEOVER_DONE))
+		return "a takeover is unfinished, so no failover is certain; finish it with \"hawser takeover\", or add --back";
 	if (clu_running_pacemaker())
 		return "Pacemaker manages this machine; " CLU_PACEMAKER_ADVICE;
 	if (access(clu_path(CLU_PATH_CONF), F_OK) && errno == ENOENT)

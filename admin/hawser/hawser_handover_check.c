@@ -124,13 +124,30 @@ static const char *check_machines(struct takeover *t)
 {
 	const json_t *looks = takeover_ask_all(t, "look", NULL);
 	json_t *enabled = json_object(), *look;
-	const char *node, *why;
+	const char *node;
 
 	json_object_foreach(json_object_get(looks, "of"), node, look)
 		json_object_set(enabled, node, json_object_get(look, "enabled"));
 	json_object_set_new(t->record, "enabled", enabled);
-	why = task_failure(looks) ?: takeover_is_gone(t, "hawser");
-	return why ?: takeover_tell_all(t, "names", json_pack("{s:O}", "names", t->nodes));
+	return task_failure(looks) ?: takeover_is_gone(t, "hawser");
+}
+
+/* A node's name gives its first link. corosync.conf may have had that address as a further one. */
+static const char *check_names(const struct takeover *t)
+{
+	const json_t *answers = takeover_ask_all(t, "names", json_pack("{s:O}", "names", t->nodes));
+
+	for (xmlNode **n = task_all(takeover_conf(t, "xml"), TASK_NODES); *n; n++) {
+		const char *name = task_attr(*n, "name");
+		const json_t *own = json_object_get(json_object_get(answers, "of"), name);
+		const char *address = task_string(json_object_get(own, "addresses"), name);
+
+		if (*address && task_has(task_values(*n, "altname/@name"), address))
+			return task_format("%s stands for %s, which is also its <altname>, so one link would be lost. In the file of "
+					   "\"hawser import\", give each <altname> the node's ring0_addr, and name that file",
+				name, address);
+	}
+	return task_failure(answers);
 }
 
 static const char *test_fencing(const struct takeover *t, const xmlNode *victim)
@@ -258,15 +275,16 @@ const char *hawser_check_takeover(struct takeover *t, const struct hawser_args *
 		return task_failure(status);
 	if (task_flag(status, "maintenance"))
 		return "Pacemaker is in maintenance mode, so its status may be old; end that mode first";
-	why = same_nodes(t, json_object_get(status, "nodes"), "Pacemaker") ?: check_machines(t) ?
-												: import(t, a);
+	why = same_nodes(t, json_object_get(status, "nodes"), "Pacemaker") ?: check_machines(t);
+	why = why ?: import(t, a);
 	why = why ?: same_nodes(t, task_values(takeover_conf(t, "xml"), TASK_NODES "/@name"), "cluster.conf");
-	why = why ?: check_starts(t)        ?
-	      : takeover_compare(t, status) ?
-	      : note_services(t, status)    ?
-					    : find_restarts(t);
-	why = why ?: takeover_postgres(t, "adopt", true) ?
-							 : check_drbd(t, "crm-fence-peer", "Hawser's drbd-fence-peer");
+	why = why ?: check_names(t);
+	why = why ?: check_starts(t);
+	why = why ?: takeover_compare(t, status);
+	why = why ?: note_services(t, status);
+	why = why ?: find_restarts(t);
+	why = why ?: takeover_postgres(t, "adopt", true);
+	why = why ?: check_drbd(t, "crm-fence-peer", "Hawser's drbd-fence-peer");
 	return why ?: check_fencing(t, task_flag(a->options, "no-fencing"));
 }
 
@@ -358,6 +376,6 @@ const char *hawser_check_return(struct takeover *t)
 		       "lists the changes. Undo them, or add --force";
 	FOR_EACH(row, json_object_get(state, "services"))
 		why = why ?: return_obstacle(t, row);
-	return why ?: foresee_return(t, state) ?
-					       : check_drbd(t, "drbd-fence-peer", "crm-fence-peer.sh");
+	why = why ?: foresee_return(t, state);
+	return why ?: check_drbd(t, "drbd-fence-peer", "crm-fence-peer.sh");
 }

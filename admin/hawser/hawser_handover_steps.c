@@ -85,10 +85,10 @@ static const char *stop_restarts(struct takeover *t)
 		if (is_replica(p) && *node)
 			task_set(member(t, "primaries", json_object()), task_string(p, "service"), node);
 	}
-	why = task_failure(status) ?: takeover_store(t) ?
-							: hold_all(t, true);
-	return why ?: takeover_pacemaker_maintenance(false) ?
-							    : takeover_pacemaker_settle();
+	why = task_failure(status) ?: takeover_store(t);
+	why = why ?: hold_all(t, true);
+	why = why ?: takeover_pacemaker_maintenance(false);
+	return why ?: takeover_pacemaker_settle();
 }
 
 /* A copy that runs has had this already, and Pacemaker may have promoted another since. */
@@ -117,7 +117,8 @@ static const char *not_restarted(struct takeover *t, const char *unused)
 		if (task_has(services, task_string(p, "service")) &&
 			(is_replica(p) ? !*task_string(json_object_get(status, "promoted"), id)
 				       : !json_array_size(json_object_get(json_object_get(status, "active"), id))))
-			return task_format("Pacemaker has not %s %s: see crm_mon", is_replica(p) ? "promoted" : "started", id);
+			return task_format("Pacemaker has not %s %s: see its failures in crm_mon, and retry with crm_resource --refresh",
+				is_replica(p) ? "promoted" : "started", id);
 	}
 	return NULL;
 }
@@ -125,12 +126,13 @@ static const char *not_restarted(struct takeover *t, const char *unused)
 static const char *start_restarts(struct takeover *t)
 {
 	const json_t *status = takeover_pacemaker_status();
-	const char *why = task_failure(status) ?: takeover_is_gone(t, "hawser") ?
-										: name_primaries(t, status);
+	const char *why = task_failure(status) ?: takeover_is_gone(t, "hawser");
 
-	return why ?: hold_all(t, false)               ?
-	       : takeover_pacemaker_maintenance(false) ?
-						       : await(t, SERVICES_S, not_restarted, NULL);
+	why = why ?: name_primaries(t, status);
+	why = why ?: hold_all(t, false);
+	why = why ?: takeover_pacemaker_maintenance(false);
+	why = why ?: takeover_pacemaker_settle();
+	return why ?: await(t, JOIN_S, not_restarted, NULL);
 }
 
 static const char *freeze(struct takeover *t)
@@ -209,7 +211,7 @@ static const char *write_files(struct takeover *t)
 
 static const char *remove_files(struct takeover *t)
 {
-	return takeover_tell_all(t, "put-aside", NULL) ?: takeover_postgres(t, "release", false);
+	return takeover_tell_all(t, "put-aside", NULL);
 }
 
 static const char *with_own_units(const struct takeover *t, const char *order)
@@ -230,9 +232,11 @@ static const char *with_own_units(const struct takeover *t, const char *order)
 /* Pacemaker ends everywhere before any corosync does: no node is without quorum while it runs. */
 static const char *stop_pacemaker(struct takeover *t)
 {
+	const char *why;
+
 	json_object_set_new(t->record, "was_stopped", json_true());
-	return takeover_store(t) ?: takeover_tell_all(t, "stop-pacemaker", NULL) ?
-										 : with_own_units(t, "stop-corosync");
+	why = takeover_store(t) ?: takeover_tell_all(t, "stop-pacemaker", NULL);
+	return why ?: with_own_units(t, "stop-corosync");
 }
 
 static const char *pacemaker_obstacle(struct takeover *t, const char *unused)
@@ -242,13 +246,15 @@ static const char *pacemaker_obstacle(struct takeover *t, const char *unused)
 	return task_failure(status) ?: json_string_value(json_array_get(json_object_get(status, "obstacles"), 0));
 }
 
+/* The first probe of pgsqlms fails for good unless the copy has its former settings. */
 static const char *start_pacemaker(struct takeover *t)
 {
 	const char *why = takeover_is_gone(t, "hawser") ?: takeover_tell_all(t, "give-units", NULL);
 
+	why = why ?: takeover_postgres(t, "release", false);
 	why = why ?: with_own_units(t, "start-pacemaker");
-	return why ?: await(t, JOIN_S, pacemaker_obstacle, NULL) ?
-								 : takeover_pacemaker_settle();
+	why = why ?: await(t, JOIN_S, pacemaker_obstacle, NULL);
+	return why ?: takeover_pacemaker_settle();
 }
 
 /* Under Hawser, systemd runs the lock managers. */
@@ -310,7 +316,7 @@ static const char *update(const struct hawser_cluster *c, const char *xml)
 		return NULL;
 	next = hawser_next_version(c, xml);
 	if (!next || !hawser_is_valid(c, next) || hawser_save(c, next, "hawser takeover", 0))
-		return "cluster.conf was not changed";
+		return "cluster.conf was not changed. \"ccs_tool maintenance off --force\" overrides a refusal to end that mode";
 	return NULL;
 }
 
@@ -429,8 +435,8 @@ static const char *unmanage(struct takeover *t)
 	why = takeover_store(t) ?: await(t, JOIN_S, maintenance_is_not, "off");
 	FOR_EACH(service, restarts)
 		why = why ?: disable(t, json_string_value(service));
-	return why ?: update(&c, takeover_interim_conf(c.root)) ?
-								: await(t, JOIN_S, maintenance_is_not, "on");
+	why = why ?: update(&c, takeover_interim_conf(c.root));
+	return why ?: await(t, JOIN_S, maintenance_is_not, "on");
 }
 
 const struct hawser_step hawser_steps[] = {

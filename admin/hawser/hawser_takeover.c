@@ -42,8 +42,9 @@ static int position(const struct takeover *t)
 
 static const char *move_to(struct takeover *t, int i)
 {
-	task_set(t->record, "step", i < 0 ? "" : hawser_steps[i].name ?
-								      : TAKEOVER_DONE);
+	const char *name = i < 0 ? "" : hawser_steps[i].name;
+
+	task_set(t->record, "step", name ?: TAKEOVER_DONE);
 	return takeover_store(t);
 }
 
@@ -60,8 +61,9 @@ static const char *walk(struct takeover *t, int i, bool back, bool only_shows)
 		if (!only_shows && (why = move_to(t, i) ?: (back ? s->undo : s->take)(t)))
 			return why;
 	}
-	return only_shows ? NULL : move_to(t, i) ?
-						 : takeover_tell_all(t, TAKEOVER_LAST_ORDER, json_pack("{s:b}", "forget", back));
+	if (only_shows)
+		return NULL;
+	return move_to(t, i) ?: takeover_tell_all(t, TAKEOVER_LAST_ORDER, json_pack("{s:b}", "forget", back));
 }
 
 static void print_services(const struct takeover *t, bool back)
@@ -118,7 +120,7 @@ static const char *check(struct takeover *t, const struct hawser_args *a, bool b
 	if (json_object_size(json_object_get(t->record, "enabled")) != json_array_size(t->nodes))
 		return "Pacemaker's cluster had fewer nodes; remove the new ones first";
 	if (at < n_steps()) {
-		printf("An earlier run has stopped at: %s.\n", hawser_steps[at].title);
+		puts("An earlier run has not finished.");
 		return NULL;
 	}
 	return hawser_check_return(t);
@@ -176,8 +178,9 @@ static const char *own_name(void)
 {
 	const char *recorded = task_string(takeover_record(), "self");
 
-	return *recorded ? recorded : clu_running_pacemaker() ? takeover_pacemaker_name()
-							      : NULL;
+	if (*recorded)
+		return recorded;
+	return clu_running_pacemaker() ? takeover_pacemaker_name() : NULL;
 }
 
 static enum hawser_exit offer(const struct hawser_args *a, const char *node)

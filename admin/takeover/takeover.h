@@ -44,7 +44,7 @@
 
 /*
  * Of the XML of crm_mon, an object with "nodes", "active" (the nodes by primitive), "promoted" (the node by primitive),
- * "maintenance", and sentences in "obstacles". Or a failure.
+ * "maintenance", the nodes that are "absent", and sentences in "obstacles". Or a failure.
  */
 json_t *takeover_read_status(const char *xml);
 /* Of the XML of crm_simulate, an object with the ids of what it "stops", and sentences on what it "moves" or restarts. */

@@ -6,6 +6,7 @@
 
 #include "takeover.h"
 
+#define ONLINE "@online = 'true' and @unclean != 'true' and @pending != 'true' and @shutdown != 'true'"
 #define OWN_RESOURCES "resources//resource[not(starts-with(@resource_agent, 'stonith:'))]"
 
 /* Pacemaker numbers the instances of a clone as ID:N. */
@@ -29,8 +30,8 @@ static json_t *list_in(json_t *object, const char *key)
 
 static const char *node_obstacle(const xmlNode *node)
 {
-	if (!task_first(node, "self::*[@online = 'true' and @unclean != 'true' and @pending != 'true' and @shutdown != 'true']"))
-		return "is not online: start it, or remove it from the cluster";
+	if (!task_first(node, "self::*[" ONLINE "]"))
+		return "is not online: run \"systemctl start pacemaker\" there, or remove it from the cluster";
 	if (task_first(node, "self::*[@standby = 'true' or @standby_onfail = 'true']"))
 		return "is in standby: end that first, and drain it afterwards with clusvcadm --drain";
 	return task_first(node, "self::*[@maintenance = 'true']") ? "is in maintenance mode: end that first" : NULL;
@@ -83,8 +84,9 @@ json_t *takeover_read_status(const char *xml)
 		if (task_first(*r, "self::*[@role = 'Promoted' or @role = 'Master']/node"))
 			task_set(promoted, id, task_attr(task_first(*r, "node"), "name"));
 	}
-	return json_pack("{s:o, s:o, s:o, s:b, s:o}", "nodes", task_values(root, "nodes/node/@name"), "active", active,
-		"promoted", promoted, "maintenance", maintenance, "obstacles", obstacles);
+	return json_pack("{s:o, s:o, s:o, s:b, s:o, s:o}", "nodes", task_values(root, "nodes/node/@name"), "active", active,
+		"promoted", promoted, "maintenance", maintenance, "obstacles", obstacles, "absent",
+		task_values(root, "nodes/node[not(" ONLINE ")]/@name"));
 }
 
 json_t *takeover_read_actions(const char *xml)

@@ -47,8 +47,19 @@ const char *takeover_pacemaker_settle(void)
 	return why ? task_format("Pacemaker has not come to rest: %s", why) : NULL;
 }
 
+/*
+ * A node that leaves in maintenance mode keeps its resources running. At the end of that mode Pacemaker would fence it, or
+ * without fencing start them a second time.
+ */
 const char *takeover_pacemaker_maintenance(bool on)
 {
+	const json_t *status = on ? NULL : takeover_pacemaker_status(), *absent = json_object_get(status, "absent");
+
+	if (status && task_failure(status))
+		return task_failure(status);
+	if (task_flag(status, "maintenance") && json_array_size(absent))
+		return task_format("Pacemaker stays in maintenance mode while %s is not online: run \"systemctl start pacemaker\" there",
+			task_join(absent, ", "));
 	return failure(TASK_RUN(SBIN "crm_attribute", "--type=crm_config", "--name=maintenance-mode",
 		on ? "--update=true" : "--update=false"));
 }

@@ -30,6 +30,22 @@ def takeover(leader, words="", code=0, text=None):
     return got.out
 
 
+def interrupt(lab, number, *words):
+    """Kills a run on the first node in that step of its output, once the last node has the step on record."""
+    def serial():
+        return json.loads(lab.nodes[-1].read("/var/lib/hawser/takeover.json") or "{}").get("serial")
+
+    with subprocess.Popen(lab.nodes[0].command(["hawser", "takeover", *words]), stdin=subprocess.PIPE, text=True,
+                          stdout=subprocess.PIPE) as child:
+        child.stdin.write(codes(lab.nodes[0]))
+        child.stdin.close()
+        assert any(line.startswith(f"{number}. ") for line in child.stdout)
+        before = serial()
+        with contextlib.suppress(LabError):  # it may have been there already
+            wait_for(lambda: serial() != before, "the record", 0.5)
+        lab.nodes[0].kill("hawser", 9)
+
+
 def services(node):
     return {s["name"]: s for s in json.loads(node.run("clustat", "--json", timeout=60).out or "{}").get("services", [])}
 
@@ -118,31 +134,33 @@ class TestPair:
             assert is_pacemakers(pair) and placement(pair) == before
 
     @RELEASE
-    @pytest.mark.parametrize("step", range(2, STEPS + 1))
-    def test_an_interrupted_run_is_resumed_or_undone_on_another_node(self, pair, step):
-        def interrupt(number, *words):
-            with subprocess.Popen(n1.command(["hawser", "takeover", *words]), stdin=subprocess.PIPE, text=True,
-                                  stdout=subprocess.PIPE) as child:
-                child.stdin.write(codes(n1))
-                child.stdin.close()
-                assert any(line.startswith(f"{number}. ") for line in child.stdout)
-                serial = json.loads(n2.read("/var/lib/hawser/takeover.json"))["serial"]
-                with contextlib.suppress(LabError):  # the step may have been on record already
-                    wait_for(lambda: json.loads(n2.read("/var/lib/hawser/takeover.json"))["serial"] > serial, "", 2)
-                n1.kill("hawser", 9)
-
+    def test_maintenance_mode_stays_while_a_node_is_away(self, pair):
         n1, n2 = pair.nodes
         with undisturbed(pair):
-            interrupt(step)
+            interrupt(pair, 4)
+            sh(n2, "systemctl stop pacemaker")
+            assert "stays in maintenance mode while n2" in takeover(n1, "--back", 1)
+            assert "unfinished" in n2.run("hawser", "status").err
+            sh(n2, "systemctl start pacemaker")
+            placement(pair)
+            takeover(n1, "--back")
+            assert is_pacemakers(pair)
+
+    @RELEASE
+    @pytest.mark.parametrize("step", range(2, STEPS + 1))
+    def test_an_interrupted_run_is_resumed_or_undone_on_another_node(self, pair, step):
+        n2 = pair.nodes[1]
+        with undisturbed(pair):
+            interrupt(pair, step)
             takeover(n2, "--back")
             assert is_pacemakers(pair)
-            interrupt(step)
+            interrupt(pair, step)
             takeover(n2)
             assert is_hawsers(pair)
-            interrupt(min(STEPS + 1 - step, STEPS - 2), "--back")
+            interrupt(pair, min(STEPS + 1 - step, STEPS - 2), "--back")
             takeover(n2)
             assert is_hawsers(pair)
-            interrupt(min(STEPS + 1 - step, STEPS - 2), "--back")
+            interrupt(pair, min(STEPS + 1 - step, STEPS - 2), "--back")
             takeover(n2, "--back")
             assert is_pacemakers(pair)
 

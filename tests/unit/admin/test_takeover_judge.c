@@ -72,6 +72,8 @@ static void an_unsteady_cluster_has_obstacles(void **state)
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
 		assert_says(json_object_get(status(rows[i][0], rows[i][1], rows[i][2]), "obstacles"), rows[i][3]);
+	assert_says(json_object_get(status("true", NODES "<node name='n3' online='false'/>", ""), "absent"), "n3");
+	assert_says(json_object_get(status("true", NODES, ""), "absent"), "");
 	assert_says(json_object_get(takeover_read_status("<r><status code='0'/></r>"), "obstacles"), "no leader");
 	assert_non_null(task_failure(takeover_read_status("<r><status code='102' message='Not connected'/></r>")));
 	assert_non_null(task_failure(takeover_read_status("<r><summary>")));

@@ -143,6 +143,15 @@ static bool abandon_repair(struct pga *a)
 	       (!pga_has_database(a) || pga_start_standby(a, NULL));
 }
 
+/* A standby that has paused for a higher limit cannot be compared. Its next start raises the limit. */
+static bool examine(struct pga *a, struct pga_source *ret)
+{
+	if (pga_examine(a, ret))
+		return true;
+	return pga_has_database(a) && pga_is_standby(a) && !pga_check_limits(a) && pga_script(a, "server-stop") &&
+	       pga_start_standby(a, NULL) && pga_examine(a, ret);
+}
+
 bool pga_follow(struct pga *a)
 {
 	const char *job = TEXT("repair:%s", a->primary);
@@ -153,7 +162,7 @@ bool pga_follow(struct pga *a)
 	if (pga_job_runs(a, PGA_SERVER_LANE, job))
 		return true;
 	if (!pga_check_setup(a) || !pga_await_restart(a, PGA_LONG_S) ||
-		(pga_job_runs(a, PGA_SERVER_LANE, NULL) && !abandon_repair(a)) || !pga_examine(a, &from))
+		(pga_job_runs(a, PGA_SERVER_LANE, NULL) && !abandon_repair(a)) || !examine(a, &from))
 		return false;
 	if (from.follows || from.verdict == PGA_STREAM)
 		return (from.follows || pga_attach(a, &from)) && pga_watch(a);

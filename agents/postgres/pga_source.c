@@ -66,9 +66,12 @@ static bool detach(struct pga_session *s, const struct pga_source *from)
 	if (!pga_restore_nothing(s->agent) ||
 		(!pga_holds(s, "current_setting('primary_conninfo') = ''") && !set_source(s, "", from->slot)))
 		return false;
-	while (!pga_holds(s, PGA_REPLAYED " AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)"))
+	while (!pga_holds(s, PGA_REPLAYED " AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)")) {
+		if (pga_holds(s, "pg_is_wal_replay_paused()"))
+			return pga_fail(s->agent, "the replay of WAL is paused: run SELECT pg_wal_replay_resume() on this standby");
 		if (!pga_pause(s) || !end_receiver(s))
 			return pga_fail(s->agent, "the standby has not replayed its WAL yet: %s", s->agent->why);
+	}
 	return true;
 }
 

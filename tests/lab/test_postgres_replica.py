@@ -393,6 +393,19 @@ def test_a_standby_that_has_paused_for_a_limit_fails_its_check(pair):
 
 
 @RELEASE
+def test_a_standby_that_has_paused_for_a_limit_follows_anew(pair):
+    primary, standby = pair
+    primary.set("max_locks_per_transaction", "70")
+    primary.do("demote")
+    primary.do("promote")
+    wait_for(lambda: standby.sql("SELECT pg_is_wal_replay_paused()") == "t", "the pause", SLOW, 0.5)
+    standby.sql("ALTER SYSTEM SET primary_conninfo = ''")
+    standby.set("max_locks_per_transaction", "70")
+    standby.follow(primary)
+    assert standby.sql("SHOW max_locks_per_transaction") == "70"
+
+
+@RELEASE
 def test_the_defaults_of_sessions_do_not_hinder_the_agent(pair):
     old, new = pair
     old.sql("ALTER ROLE postgres SET default_transaction_isolation = serializable")

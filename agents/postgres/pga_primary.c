@@ -28,15 +28,16 @@ static const char *slots_of(const struct pga_names *nodes, char ret[PATH_MAX])
 	return ret;
 }
 
-static bool keep_slots(struct pga_session *s)
+/* The site may have used up max_replication_slots. That must not block commits; the standby's `follow` reports it. */
+static void keep_slots(struct pga_session *s)
 {
 	char slots[PATH_MAX];
 
 	slots_of(&s->agent->policy.peers, slots);
-	return pga_ask(s, TEXT("SELECT pg_drop_replication_slot(slot_name) FROM " PGA_OUR_SLOTS " AND NOT active AND slot_name <> ALL ('{%s}')", slots)) &&
-	       pga_ask(s, TEXT("SELECT pg_create_physical_replication_slot(name, true) FROM unnest('{%s}'::name[]) name "
-			       "WHERE name NOT IN (SELECT slot_name FROM pg_replication_slots)",
-				  slots));
+	(void)pga_ask(s, TEXT("SELECT pg_drop_replication_slot(slot_name) FROM " PGA_OUR_SLOTS " AND NOT active AND slot_name <> ALL ('{%s}'); "
+			      "SELECT pg_create_physical_replication_slot(name, true) FROM unnest('{%s}'::name[]) name "
+			      "WHERE name NOT IN (SELECT slot_name FROM pg_replication_slots)",
+				 slots, slots));
 }
 
 /* A subscriber gets only what the standbys have, so it is never ahead of the next primary. */
@@ -52,8 +53,6 @@ static bool set_standbys(struct pga_session *s)
 		return pga_fail(s->agent, "the standbys cannot be named");
 	if (pga_syncs_slots(s))
 		role[0] = (struct pga_setting){ "synchronized_standby_slots", slots_of(&p->standbys, slots) };
-	/* The site may have used up max_replication_slots. That must not block commits; the standby's `follow` reports it. */
-	(void)keep_slots(s);
 	return pga_conf_apply(s, clu_buf_text(&awaited), role);
 }
 
@@ -111,6 +110,7 @@ bool pga_sync(struct pga *a)
 	signal_standbys(a);
 	if (!pga_connect(a, &s, SYNC_S) || !set_standbys(&s))
 		return pga_fail(a, "the synchronous standbys cannot be set: %s", a->why);
+	keep_slots(&s);
 	if (!a->policy.standbys.n)
 		return a->policy.mode == PGA_STRICT || await_release(&s);
 	if (!await_standbys(&s))
@@ -137,6 +137,7 @@ static bool end_recovery(struct pga_session *s)
 	if (!pga_set_flag(s->agent, "promoted", "") || !set_standbys(s) || !pga_find_taken_timelines(s) ||
 		!pga_ask(s, "SELECT pg_promote(false) WHERE pg_is_in_recovery()"))
 		return false;
+	keep_slots(s); /* their flushes take place while the server makes its new timeline */
 	s->pauses = 0;
 	while (!pga_holds(s, "NOT pg_is_in_recovery()")) {
 		if (!pga_pause(s))

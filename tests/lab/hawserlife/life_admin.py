@@ -302,7 +302,12 @@ class Admin:
 
     def rest(self, since: float = 0) -> None:
         """Waits until nothing has changed for 2 s, and not before SINCE. Effects are judged only from such a state."""
-        if self.quiet and not within(30, lambda: time.time() > since + 2 and self.is_at_rest(2)):
+        def rests() -> bool:
+            """Between the start of a copy and its promotion, no service moves for a moment."""
+            looks = 1 + 2 * (self.site.conf.find("rm/service[@replication]") is not None)
+            return time.time() > since + 2 and all(self.is_at_rest(2) for _ in range(looks))
+
+        if self.quiet and not within(30, rests):
             self.log("  the cluster is still busy, so rule 4 is off for this round")
             self.quiet = False
 

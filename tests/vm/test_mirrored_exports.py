@@ -20,7 +20,7 @@ HERE = pathlib.Path(__file__).parent
 LIMIT = 900
 DISK_BYTES = 4 << 20
 FAULTS = ["switchover", "crash_of_the_primary", "broken_link", "switchover", "killed_nfs_server",
-          "crash_of_the_standby", "stopped_standby", "switchover", "detached_disk", "broken_link"]
+          "crash_of_the_standby", "stopped_standby", "switchover", "detached_disk", "replaced_disk"]
 
 
 def sample(name, element):
@@ -30,7 +30,8 @@ def sample(name, element):
 
 NFS = """<fs name="files" device="/dev/drbd1" mountpoint="/run/files" fstype="ext4" force_unmount="1">
 <nfsexport name="files"><action name="status" depth="*" interval="20"/>
-<nfsclient name="office" target="10.78.0.0/24" options="rw,no_root_squash" fsid="1"><ip address="10.78.0.40/24"/>
+<nfsclient name="office" target="10.78.0.0/24" options="rw,no_root_squash" fsid="1">
+<action name="status" depth="*" interval="600"/><ip address="10.78.0.40/24"/>
 </nfsclient></nfsexport></fs>"""
 # Long timeouts and little idle work, for emulated machines on a busy host.
 CONF = """<cluster name="shop" config_version="1"><cman expected_votes="3"/>
@@ -193,6 +194,13 @@ class Site:
         self.sh(self.standby, "drbdsetup detach 1 --force")
         self.goes_on_alone()
         self.sh(self.standby, "drbdadm adjust r0")
+
+    def replaced_disk(self):
+        self.sh(self.primary, "clusvcadm -d replica:disk -m " + self.standby.address)
+        self.goes_on_alone()
+        self.sh(self.standby, """await '! grep cs: /proc/drbd'; known=/var/lib/hawser/drbd-disk-disk; cp $known old-disk
+            cat /dev/zero >/dev/vda || sync /dev/vda; drbdadm create-md --force r0
+            clusvcadm -e replica:disk -m $(hostname); await '! cmp $known old-disk'""")
 
     def killed_nfs_server(self):
         self.sh(self.primary, "rpc.nfsd 0")

@@ -229,6 +229,12 @@ static void run_ping(struct rgsim *s, struct rgsim_child *c)
 	end_in(s, c, &end, took_us);
 }
 
+/* The node that fences looks for its own key on the disk. That step is the same for each victim, so it names none. */
+static bool is_key_check(const struct fence_step *st)
+{
+	return st->traits.flags & FENCE_RESERVATION && !st->cuts && !st->restore;
+}
+
 static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
 {
 	struct ending end = { 0 };
@@ -236,6 +242,7 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 	uint64_t took_us = s->opt.fence_ms * 1000, bound_us = (uint64_t)run->deadline_ms * 1000;
 	unsigned method = 0;
 	const struct fence_step *st = find_victim(s, c->node, run, FENCE_PLAN_RECOVER, &plan, &end.victim, &method);
+	const struct fence_step *first;
 	const struct fence_method *m;
 
 	if (!st) {
@@ -243,7 +250,13 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 			sim_fail(s->w, "%s runs a fence agent that is no part of its cluster.conf", rgsim_node_name(s, c->node));
 		return;
 	}
+	if (is_key_check(st)) {
+		end_in(s, c, &(struct ending){ 0 }, s->opt.status_ms * 1000);
+		fence_plan_free(plan);
+		return;
+	}
 	m = &plan->methods[method];
+	first = plan->methods[0].steps + (plan->methods[0].n_steps && is_key_check(plan->methods[0].steps));
 	took_us += delay_us(st);
 	end.off = st->cuts != 0;
 	/* The machine stands on its last outlet. */
@@ -265,14 +278,14 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 	if (!st->restore)
 		sim_check_fence_begin(s->w, c->node, end.victim);
 	s->w->stats.fencings++;
-	if (st == plan->methods[0].steps)
+	if (st == first)
 		s->attempts[end.victim]++;
 	/* As in fenced's log: the same thing again and again is not said for ever. */
 	if (s->attempts[end.victim] <= SAID_ATTEMPTS)
 		rgsim_say(s, RGSIM_W_FENCE, c->node, rgsim_node_name(s, end.victim), "%s %s: method \"%s\" (%u of %u), device %s (%s)",
 			rgsim_node_name(s, c->node), st->restore ? "switches it on again" : "fences it", m->name, method + 1,
 			plan->n_methods, st->device, st->agent);
-	else if (s->attempts[end.victim] == SAID_ATTEMPTS + 1 && st == plan->methods[0].steps)
+	else if (s->attempts[end.victim] == SAID_ATTEMPTS + 1 && st == first)
 		rgsim_say(s, RGSIM_W_FENCE, c->node, rgsim_node_name(s, end.victim), "%s tries again and again, ever less often",
 			rgsim_node_name(s, c->node));
 	end_in(s, c, &end, took_us);

@@ -14,6 +14,7 @@ enum rg_feature {
 	RG_F_LEDGER, /* every entry of the ledger bars a start, in every spelling, and placement knows the holders */
 	RG_F_CAPACITY, /* demand= against capacity= */
 	RG_F_CHECK_FENCES, /* __on_failure="fence" */
+	RG_F_LEADERS_RETURN, /* a service fails back when the copy of a service that runs with it has caught up */
 	RG_NFEATURES
 };
 

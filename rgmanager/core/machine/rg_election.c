@@ -84,6 +84,19 @@ static struct rg_ids still_in_sync(const struct rg_cluster *c, const struct rg_s
 	return kept;
 }
 
+/* A service avoids the nodes where its follower has no copy in sync. So it considers a failback again. */
+static void recall_leaders(const struct rg_cluster *c, const struct rg_svc *follower, uint32_t nodeid)
+{
+	for (enum rg_need need = RG_NEED_WITH; need < RG_NNEEDS && *rg_need(follower, need); need++) {
+		struct rg_svc *s = rg_svc_find(c, rg_need(follower, need));
+
+		if (!s || !rg_state_active(s->state) || s->req_verb || s->flags & RG_FLAG_FROZEN || rg_ids_has(&s->late, nodeid))
+			continue;
+		rg_ids_add(&s->late, nodeid);
+		recall_leaders(c, s, nodeid);
+	}
+}
+
 static void admit(struct rg *rg, struct rg_svc *s, const struct rg_ids *joining)
 {
 	struct rg_ids set = s->sync->record.set;
@@ -91,9 +104,13 @@ static void admit(struct rg *rg, struct rg_svc *s, const struct rg_ids *joining)
 	rg_ids_join(&set, joining);
 	prove(s->sync, joining);
 	/* A failback to the former primary would undo the switchover. */
-	for (unsigned i = 0; i < joining->n && !s->req_verb && !(s->flags & RG_FLAG_FROZEN); i++)
-		if (!rg_copy_restarts(&rg->cluster, s->sync, joining->id[i]))
-			rg_ids_add(&s->late, joining->id[i]);
+	for (unsigned i = 0; i < joining->n && !s->req_verb && !(s->flags & RG_FLAG_FROZEN); i++) {
+		if (rg_copy_restarts(&rg->cluster, s->sync, joining->id[i]))
+			continue;
+		rg_ids_add(&s->late, joining->id[i]);
+		if (rg_has(&rg->cluster, RG_F_LEADERS_RETURN))
+			recall_leaders(&rg->cluster, s, joining->id[i]);
+	}
 	rg_sync_propose(rg, s, set, "a standby has caught up");
 }
 

@@ -23,7 +23,7 @@ SYSTEMS = {
     "replication": [r"replica", r"postgres", r"drbd", r"bench/soak", SIMULATOR],
     "gnbd": [r"gnbd", r"shared_storage", r"mirrored_exports", r"iscsi", SIMULATOR],
     "lvs": [r"lvs", r"pulse", r"nanny", r"test_fos", r"sim/pair", r"bench/move"],
-    "admin": [r"admin", r"survival", r"rehearsal", r"test_cman_(check|tool_report)"],
+    "admin": [r"admin", r"test_import", r"survival", r"rehearsal", r"test_cman_(check|tool_report)"],
     "console": [r"console", r"front_door", r"takeover", r"test_assist"],
     "install": [r"units", r"systemd", r"upgrade", r"test_(boots|guide|demo|install|packages|platforms|releases|source)",
                 r"test_(arguments|completion|progress|rpm|selinux|site_files)"],

@@ -18,6 +18,7 @@ static const struct row {
 	{ "remove a stopped node", "ccs_tool delnode NODE", "cluster node remove" },
 	{ "add a fence device", "hawser add fencing", "stonith create" },
 	{ "add an arbiter", "ccs_tool arbiter HOST", "quorum device add" },
+	{ "translate Pacemaker's configuration", "hawser import", NULL },
 	{ "start the web console", "systemctl enable --now hawser-console", NULL },
 	{ .task = "Look" },
 	{ "see nodes, services and problems", "hawser status", "status" },

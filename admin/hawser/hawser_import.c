@@ -69,7 +69,7 @@ static enum hawser_exit import(const struct hawser_args *a)
 	if (r.error)
 		return hawser_fail("%s", r.error);
 	if (!r.conf)
-		return hawser_fail("nothing was written; change what is refused, in the cluster or in a copy of its CIB");
+		return hawser_fail("nothing was written; change what is refused, in the cluster or in copies of its files");
 	return HAWSER_DONE;
 }
 
@@ -83,7 +83,7 @@ const struct hawser_verb hawser_import = {
 		{ "force", .help = "replace that file if it exists" },
 		{ "check", .help = "only report; write nothing" },
 		{ "name", "NAME", .help = "another name for the cluster" },
-		{ "sbd", "FILE", .help = "sbd's settings, for its disks and watchdog" },
+		{ "sbd", "FILE", .help = "sbd's settings, for its watchdog" },
 		{ "environment", "FILE", .help = "Pacemaker's settings, for the agents' variables" },
 		{ "all", .help = "also list the elements that are exact" },
 		{ "json", .help = "print the report as JSON" },

@@ -21,9 +21,11 @@ struct import_text {
 struct import_input {
 	struct import_text cib;
 	struct import_text corosync; /* without it, the nodes come from the CIB */
-	struct import_text sbd; /* sbd's own settings; read only for a fence device that names no disk */
+	struct import_text sbd; /* sbd's own settings; for its watchdog */
 	struct import_text environment; /* Pacemaker's file in /etc/default or /etc/sysconfig */
 	const char *cluster_name; /* NULL or "": the name that the cluster has */
+	/* Have these names or addresses an address in common? NULL: only equal texts have. import_read_cluster() sets it. */
+	bool (*same_address)(const char *a, const char *b);
 	const struct ccsd_schema *schema; /* for the validator and the agents' metadata: import_load_schema() */
 };
 
@@ -71,7 +73,7 @@ struct import_primitive {
 struct import_node {
 	const char *name;
 	unsigned nodeid;
-	const char *address; /* corosync's ring0_addr, or NULL. Hawser uses the address of the name instead */
+	const char *address; /* corosync's ring0_addr, or NULL. Hawser's first link uses the address of the name */
 	bool standby; /* or in maintenance */
 	bool has_fencing; /* in the new file */
 };
@@ -87,7 +89,7 @@ struct import_result {
 	unsigned n_verdicts, n_primitives, n_nodes, n_services;
 };
 
-/* It reads no file and runs no program, except through in->schema. */
+/* It reads no file and runs no program, except through in->schema and in->same_address. */
 struct import_result import_translate(const struct import_input *in);
 
 /* ---- import_report.c ---- */

@@ -2,6 +2,8 @@
 /* Colocations, orders and groups become relations between pairs of primitives. */
 #include "config.h"
 
+#include <stdlib.h>
+
 #include "import_model.h"
 
 #define MAX_RELATIONS 20000
@@ -48,12 +50,14 @@ struct import_list import_referenced(struct import *c, xmlNode *element, const c
 	return found;
 }
 
-/* The first or the last member stands for a group. */
+/* The first or the last member stands for a group. An instance of a cloned group counts also if its end is stopped. */
 static struct import_list ends_of(const struct import_rsc *r, bool last)
 {
+	const bool is_clone = r->primitives.n && ((const struct import_rsc *)r->primitives.at[0])->clone == r;
 	struct import_list ends = { 0 };
 
 	IMPORT_EACH(struct import_rsc, p, r->primitives) {
+		last &= !(is_clone && p->disabled);
 		if (import_runs(p) && (!ends.n || r->scattered))
 			import_push(&ends, p);
 		else if (import_runs(p) && last)
@@ -159,8 +163,10 @@ static void colocate(struct import *c, xmlNode *constraint, int score, struct si
 	const bool hard = score == IMPORT_INFINITY || score == -IMPORT_INFINITY;
 
 	if (score)
-		relate_sides(
-			c, (struct import_relation){ score > 0 ? IMPORT_WITH : IMPORT_APART, constraint, .hard = hard }, s, with);
+		relate_sides(c,
+			(struct import_relation){
+				score > 0 ? IMPORT_WITH : IMPORT_APART, constraint, .hard = hard, .weight = abs(score) },
+			s, with);
 }
 
 static void colocate_members(struct import *c, xmlNode *constraint, int score, struct side s)

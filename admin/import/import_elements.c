@@ -160,14 +160,21 @@ static const char *take_config_file(json_t *options)
 	return NULL;
 }
 
+static const char *plain_path(const char *path)
+{
+	return task_format("/%s", task_join(task_split(path, "/"), "/"));
+}
+
 static void write_postgres(struct import_rsc *p)
 {
 	const bool is_paf = import_among(p->info.agent, "pgsqlms");
 	json_t *options = task_split(param(p, is_paf ? "start_opts" : "start_opt") ?: "", " \t");
-	const char *folder = param(p, "pgdata") ?: "/var/lib/pgsql/data", *data = param(p, "datadir") ?: folder;
+	const char *folder = plain_path(param(p, "pgdata") ?: "/var/lib/pgsql/data");
+	const char *data = plain_path(param(p, "datadir") ?: folder);
 	const char *in_options = take_config_file(options), *in_param = param(p, "config");
 	const char *file = (in_options ?: in_param) ?: task_format("%s/postgresql.conf", folder);
 	const char *user = param(p, is_paf ? "system_user" : "pgdba"), *port = param(p, "pgport");
+	const struct import_setting programs = import_get(&p->params, is_paf ? "bindir" : "pgctl");
 
 	/* Debian's file names its data folder. */
 	if (!task_begins(file, "/etc/postgresql/") && strcmp(file, task_format("%s/postgresql.conf", data)))
@@ -177,7 +184,10 @@ static void write_postgres(struct import_rsc *p)
 	task_set_attr(p->out, "config_file", file);
 	task_set_attr(p->out, "postmaster_user", user && strcmp(user, "postgres") ? user : NULL);
 	task_set_attr(p->out, "postmaster_options", task_join(options, " "));
-	import_accept(&p->params, "bindir pgctl psql pghost socketdir node_list master_ip");
+	import_accept(&p->params, "psql pghost socketdir node_list master_ip");
+	if (programs.value && !task_matches(programs.value, "^/usr/(bin|pgsql-|lib/postgresql/)"))
+		import_differs(programs.xml, "postgresql",
+			"Hawser's agent finds PostgreSQL's programs by itself, in the folders of its packages.");
 	if (import_get(&p->params, "restore_command").xml)
 		import_differs(import_get(&p->params, "restore_command").xml, "postgresql",
 			"Write restore_command into postgresql.conf.");

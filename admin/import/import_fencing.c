@@ -15,6 +15,7 @@ struct device {
 	struct fence_traits traits;
 	uint64_t targets;
 	const char *port_param; /* NULL: the agent is told no port */
+	bool is_sbd; /* its agent is WATCHDOG then */
 	xmlNode *out;
 };
 
@@ -72,7 +73,7 @@ static void find_targets(const struct import *c, struct device *d, unsigned n_de
 		d->targets = nodes_named(c, list, list ? NULL : map);
 	} else if (by_port) {
 		d->targets = by_port;
-	} else if (__builtin_popcountll(banned) == 1 && n_devices > 1) {
+	} else if (__builtin_popcountll(banned) == 1 && n_devices > 1 && !d->is_sbd) {
 		d->targets = banned;
 		import_differs(
 			d->rsc->xml, "fence-target", "It names no target. It counts for the one node from which it is banned.");
@@ -94,21 +95,6 @@ static const char *port_param_of(const struct device *d)
 	if (d->traits.flags & FENCE_RESERVATION)
 		return d->traits.flags & FENCE_BY_NAME || param(d, "key") ? NULL : "key";
 	return "port";
-}
-
-static void write_sbd(const struct import *c, struct device *d)
-{
-	const struct import_list keys = import_keys(c->sbd);
-	const char *disks = import_get(&keys, "SBD_DEVICE").value;
-
-	if (!param(d, "devices") && disks)
-		task_set_attr(d->out, "devices", task_join(task_split(disks, "; "), ","));
-	else if (!param(d, "devices"))
-		import_refuse(d->rsc->xml, "fence-target",
-			"The CIB does not name sbd's disks. Give sbd's settings with --sbd /etc/default/sbd.");
-	import_differs(d->rsc->xml, "sbd",
-		"It fences only while sbd watches the disks on each node. "
-		"Hawser does not start sbd: run it without Pacemaker's integration.");
 }
 
 static void write_device(const struct import *c, struct device *d)
@@ -134,8 +120,6 @@ static void write_device(const struct import *c, struct device *d)
 	if (import_seconds(import_get(params, "pcmk_delay_max"), 0))
 		import_differs(import_get(params, "pcmk_delay_max").xml, "fence-delay",
 			"A random delay is left out. The nodes of a split pair take turns instead.");
-	if (!strcmp(d->agent, "fence_sbd"))
-		write_sbd(c, d);
 }
 
 static const char *action_of(const struct import *c, const struct device *d)
@@ -250,33 +234,48 @@ static void write_methods(struct import *c, struct import_host *host, const stru
 
 /* ---- the watchdog ---- */
 
-static void write_watchdog(struct import *c, const struct import_list *devices)
+/* Returns the nodes that a watchdog resets, and in *ret_origin what says so. */
+static uint64_t watched_nodes(const struct import *c, const struct import_list *devices, xmlNode **ret_origin)
 {
 	const struct import_setting wait = import_get(&c->properties, "stonith-watchdog-timeout");
+	const bool waits = wait.value && (*wait.value == '-' || import_seconds(wait, 0));
+	uint64_t listed = 0, with_disks = 0;
+
+	*ret_origin = wait.xml;
+	IMPORT_EACH(struct device, d, *devices) {
+		if (d->agent && !strcmp(d->agent, WATCHDOG))
+			*(d->is_sbd ? &with_disks : &listed) |= d->targets;
+		*ret_origin = d->is_sbd && !waits ? d->rsc->xml : *ret_origin;
+	}
+	return with_disks | (waits ? listed ?: c->all_nodes : 0);
+}
+
+static void write_watchdog(struct import *c, const struct import_list *devices)
+{
 	const struct import_list keys = import_keys(c->sbd);
 	const char *path = import_get(&keys, "SBD_WATCHDOG_DEV").value;
-	uint64_t targets = c->all_nodes;
+	xmlNode *origin;
+	const uint64_t targets = watched_nodes(c, devices, &origin);
 
-	if (!wait.value || (*wait.value != '-' && !import_seconds(wait, 0)))
+	if (!targets)
 		return;
-	IMPORT_EACH(struct device, d, *devices)
-		if (d->agent && !strcmp(d->agent, WATCHDOG))
-			targets = d->targets;
 	if (c->hosts.n < 3 && !import_child(c->out, "qdevice")) {
-		import_differs(wait.xml, "watchdog", "It is left out. Hawser's watchdog needs three nodes or a quorum device.");
+		import_differs(origin, "watchdog",
+			"Hawser's watchdog needs three nodes or a quorum device, so it is left out. "
+			"With a shared disk, a pair can use fence_scsi.");
 		return;
 	}
-	import_add(import_section(c->out, "fencedevices"), wait.xml, "fencedevice", "name", "watchdog", "agent", WATCHDOG,
+	import_add(import_section(c->out, "fencedevices"), origin, "fencedevice", "name", "watchdog", "agent", WATCHDOG,
 		"device", path && strcmp(path, "/dev/watchdog") ? path : "", "timeout",
 		import_get(&keys, "SBD_WATCHDOG_TIMEOUT").value);
 	IMPORT_EACH(struct import_host, host, c->hosts) {
 		if (!(targets & IMPORT_NODE(host->index)))
 			continue;
-		import_add(import_add(import_section(host->out, "fence"), wait.xml, "method", "name", "watchdog"), NULL, "device",
+		import_add(import_add(import_section(host->out, "fence"), origin, "method", "name", "watchdog"), NULL, "device",
 			"name", "watchdog");
 		host->info.has_fencing = true;
 	}
-	import_differs(wait.xml, "watchdog",
+	import_differs(origin, "watchdog",
 		"fenced feeds the watchdog itself, with its own times: see fence_watchdog(8). Disable sbd on all nodes.");
 }
 
@@ -290,6 +289,13 @@ static struct device *read_device(struct import_rsc *p, bool enabled)
 	if (!enabled || p->disabled) {
 		import_differs(p->xml, "fence-unused", "Pacemaker does not use this device, so it is left out.");
 		d->agent = NULL;
+	} else if (import_among(d->agent, "fence_sbd external/sbd")) {
+		/* Its message counts as a fencing, also if no sbd reads it. And sbd runs only beside corosync.service. */
+		import_differs(p->xml, "sbd",
+			"Hawser does not run sbd, so its disks fence nobody. The nodes' watchdogs take their place.");
+		import_cover(p->xml);
+		d->agent = WATCHDOG;
+		d->is_sbd = true;
 	} else if (!task_begins(d->agent, "fence_") && !import_convert_plugin(p, &d->agent)) {
 		import_differs(p->xml, "fence-plugin",
 			"It is left out: Hawser runs no plug-ins of cluster-glue, and knows no agent for this one. "

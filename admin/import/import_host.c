@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -55,6 +56,24 @@ static const char *read_settings(const char *name, struct import_text *ret)
 	return NULL;
 }
 
+static struct addrinfo *resolve(const char *name)
+{
+	struct addrinfo *found;
+
+	return getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_DGRAM }, &found) ? NULL : found;
+}
+
+static bool same_address(const char *a, const char *b)
+{
+	const struct addrinfo *of_b = resolve(b);
+
+	for (const struct addrinfo *x = resolve(a); x; x = x->ai_next)
+		for (const struct addrinfo *y = of_b; y; y = y->ai_next)
+			if (x->ai_addrlen == y->ai_addrlen && !memcmp(x->ai_addr, y->ai_addr, x->ai_addrlen))
+				return true;
+	return false;
+}
+
 const char *import_read_cluster(struct import_input *in)
 {
 	struct task_output cib;
@@ -67,6 +86,7 @@ const char *import_read_cluster(struct import_input *in)
 		return task_format(
 			"cibadmin cannot read the CIB: %s; start Pacemaker, or name the file /var/lib/pacemaker/cib/cib.xml",
 			task_before(cib.err, "\n"));
+	in->same_address = same_address;
 	in->cib = (struct import_text){ "(CIB)", cib.out, strlen(cib.out) };
 	why = in->corosync.data ? NULL : import_read_file(COROSYNC_CONF, &in->corosync);
 	why = why ?: read_settings("sbd", &in->sbd);

@@ -174,7 +174,7 @@ void import_location(struct import *c, xmlNode *constraint)
 	}
 	if (task_begins(id, "cli-") && !task_first(constraint, ".//date_expression"))
 		import_differs(
-			constraint, "leftover", "A move or ban has left this constraint. It is kept, in the failover domain.");
+			constraint, "leftover", "A move or ban has left this constraint. It counts like any other.");
 	if (pattern)
 		targets = matching(c, constraint, pattern);
 	else if (!import_child(constraint, "resource_set"))

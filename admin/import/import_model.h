@@ -88,6 +88,7 @@ struct import_relation {
 	struct import_rsc *rsc, *other; /* rsc runs with, apart from or after the other */
 	enum import_role role, other_role;
 	bool hard;
+	int weight; /* of a colocation: its score without the sign */
 	bool critical; /* its failures may move the other */
 	bool only_starts, only_stops; /* an order that is not symmetrical */
 };
@@ -95,6 +96,7 @@ struct import_relation {
 /* The values of depend=, with= or apart=. */
 struct import_rule {
 	struct import_list hard, soft;
+	int weight; /* the largest among the soft ones */
 };
 
 struct import_service {
@@ -119,6 +121,7 @@ struct import {
 	struct import_list properties, hosts, resources, primitives, sensors, relations, services;
 	struct import_list node_sensors; /* those that judge a node for all of its services */
 	uint64_t all_nodes;
+	unsigned old_first_link; /* the link that has got corosync's ring0_addr */
 	bool has_fencing;
 	unsigned visit;
 	xmlNode *out; /* <cluster> */

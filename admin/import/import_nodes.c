@@ -48,6 +48,43 @@ static const char *name_in_cib(xmlNode *nodes, const char *id)
 	return NULL;
 }
 
+static bool is_address_of(const struct import *c, const char *address, const char *name)
+{
+	return !strcasecmp(address, name) || (c->in->same_address && c->in->same_address(address, name));
+}
+
+/* Hawser's first link is the address of the node's name. Another ring0_addr takes that address's place, or becomes a new link. */
+static void write_links(struct import *c, const struct import_host *host, const struct import_list *keys)
+{
+	const struct import_setting first = import_get(keys, "ring0_addr");
+	const bool moves = first.value && !is_address_of(c, first.value, host->info.name);
+	unsigned n_links = 1, moved_to = 0;
+
+	for (unsigned link = 1; link < MAX_LINKS; link++) {
+		const struct import_setting other = import_get(keys, task_format("ring%u_addr", link));
+		const bool swaps = moves && other.value && is_address_of(c, other.value, host->info.name);
+
+		moved_to = swaps ? n_links : moved_to;
+		n_links += other.value != NULL;
+		if (other.value)
+			import_add(host->out, other.xml, "altname", "name", swaps ? first.value : other.value);
+	}
+	if (moves && !moved_to && c->in->same_address) {
+		import_add(host->out, first.xml, "altname", "name", first.value);
+		moved_to = n_links;
+	}
+	if (moved_to) {
+		c->old_first_link = moved_to;
+		import_differs(first.xml, "node-address",
+			"Hawser's first link uses the address of the node's name. This address becomes link %u.", moved_to);
+	} else if (moves) {
+		import_differs(first.xml, "node-address",
+			"Hawser's first link uses the address of the node's name. "
+			"If %.80s does not resolve to %.80s, add that as an <altname>.",
+			host->info.name, first.value);
+	}
+}
+
 static void add_listed_host(struct import *c, xmlNode *entry, xmlNode *nodes)
 {
 	const struct import_list keys = import_keys(entry);
@@ -59,19 +96,9 @@ static void add_listed_host(struct import *c, xmlNode *entry, xmlNode *nodes)
 	if (!host)
 		return;
 	host->info.address = address.value;
-	if (address.value && strcasecmp(address.value, name))
-		import_differs(address.xml, "node-address",
-			"Hawser's first link uses the address of the node's name. "
-			"Check that %.80s resolves to %.80s on all nodes.",
-			name, address.value);
 	if (votes != 1)
 		import_set_number(host->out, "votes", votes);
-	for (unsigned link = 1; link < MAX_LINKS; link++) {
-		const struct import_setting other = import_get(&keys, task_format("ring%u_addr", link));
-
-		if (other.value)
-			import_add(host->out, other.xml, "altname", "name", other.value);
-	}
+	write_links(c, host, &keys);
 }
 
 static void number_hosts(struct import *c)
@@ -155,7 +182,7 @@ static void read_interface(struct import *c, xmlNode *interface)
 	copy_keys(&keys, out,
 		"knet_link_priority knet_ping_interval knet_ping_timeout knet_ping_precision knet_pong_count knet_transport");
 	if (out->properties)
-		import_set_number(out, "ringnumber", link);
+		import_set_number(out, "ringnumber", !link || link == c->old_first_link ? c->old_first_link - link : link);
 	if (!link) {
 		const char *port = import_get(&keys, "mcastport").value;
 
@@ -200,6 +227,9 @@ static void read_totem(struct import *c, xmlNode *totem)
 				"Hawser uses a key of its own, in /etc/cluster/keys.");
 	IMPORT_CHILDREN(interface, totem, "interface")
 		read_interface(c, interface);
+	/* Of equal links, knet prefers the lowest. */
+	if (c->old_first_link && !task_first(out, "interface/@ringnumber"))
+		import_add(out, NULL, "interface", "ringnumber", task_format("%u", c->old_first_link), "knet_link_priority", "2");
 }
 
 static void read_qdevice(struct import *c, xmlNode *device)

@@ -16,7 +16,6 @@ static const struct plugin {
 	{ "external/rackpdu", "fence_apc_snmp", "pduip=ip community=community" },
 	{ "apcmaster", "fence_apc", "ipaddr=ip login=username password=password" },
 	{ "wti_nps", "fence_wti", "ipaddr=ip password=password" },
-	{ "external/sbd", "fence_sbd", "" },
 	{ "external/libvirt", "fence_virsh", "" },
 };
 
@@ -44,11 +43,6 @@ static bool convert_particular(const char *name, const struct import_list *old, 
 		import_put(params, "lanplus", import_among(interface.value, "lanplus") ? "1" : NULL, interface.xml);
 		/* With "file" or "env", passwd is no password. */
 		return import_among(import_get(old, "passwd_method").value ?: "param", "param");
-	}
-	if (!strcmp(name, "external/sbd")) {
-		const struct import_setting disks = import_get(old, "sbd_device");
-
-		import_put(params, "devices", disks.value ? task_join(task_split(disks.value, "; "), ",") : NULL, disks.xml);
 	}
 	return strcmp(name, "external/libvirt") || convert_libvirt(old, params);
 }

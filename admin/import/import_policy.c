@@ -92,6 +92,22 @@ static unsigned rank_of(const struct import *c, uint64_t nodes, const int *score
 	return rank;
 }
 
+/* An ordered domain counts before any soft colocation. So it would turn the weights round. */
+static void drop_outweighed(const struct import *c, const struct import_service *s, uint64_t nodes, int *scores)
+{
+	const int with = s->with.hard.n ? 0 : s->with.weight, apart = s->apart.hard.n ? 0 : s->apart.weight;
+	int least = IMPORT_INFINITY, most = -IMPORT_INFINITY;
+
+	for (unsigned i = 0; i < c->hosts.n; i++) {
+		least = nodes & IMPORT_NODE(i) && scores[i] < least ? scores[i] : least;
+		most = nodes & IMPORT_NODE(i) && scores[i] > most ? scores[i] : most;
+	}
+	if (most == least || (with <= most - least && apart <= most - least))
+		return;
+	memset(scores, 0, c->hosts.n * sizeof(*scores));
+	import_differs(s->xml, "soft-colocation", "Its preferences for nodes are left out, since a colocation outweighs them.");
+}
+
 static uint64_t write_domain(struct import *c, struct import_service *s)
 {
 	int scores[CLU_MAX_NODES] = { 0 };
@@ -101,10 +117,14 @@ static uint64_t write_domain(struct import *c, struct import_service *s)
 	bool returns = false, stays = false;
 	xmlNode *domain;
 
+	drop_outweighed(c, s, nodes, scores);
 	for (unsigned i = 0; i < c->hosts.n; i++)
 		for (unsigned k = 0; k < c->hosts.n; k++)
 			if (nodes & IMPORT_NODE(i) && nodes & IMPORT_NODE(k) && scores[i] > scores[k])
 				*(import_add_scores(scores[k], stickiness) >= scores[i] ? &stays : &returns) = true;
+	/* With nofailback, it would stay on a node from which a follower is banned. */
+	IMPORT_EACH(struct import_rsc, p, voters)
+		returns |= stays && p->service != s && nodes & ~p->active_nodes;
 	if (nodes == c->all_nodes && !returns && !stays)
 		return nodes;
 	task_set_attr(s->out, "domain", s->name);
@@ -184,7 +204,7 @@ struct recovery {
 	bool fences, blocks_at_stop;
 };
 
-static void read_on_fail(const struct import *c, const struct import_op *op, struct recovery *r)
+static void read_on_fail(bool may_fence, const struct import_op *op, struct recovery *r)
 {
 	const struct import_setting s = op->on_fail;
 
@@ -198,13 +218,13 @@ static void read_on_fail(const struct import *c, const struct import_op *op, str
 	} else if (!op->interval_s) {
 		if (!strcmp(op->name, "start"))
 			import_differs(s.xml, "on-fail", "After a failed start, the service tries another node.");
-	} else if (import_among(s.value, "fence") && c->has_fencing) {
+	} else if (import_among(s.value, "fence") && may_fence) {
 		r->fences = true;
 		import_differs(s.xml, "on-fail", "A failed check fences the node only if another node can take over.");
-	} else if (import_among(s.value, "stop block fence")) {
+	} else if (import_among(s.value, "stop block")) {
 		r->policy = DISABLE;
 		import_differs(s.xml, "on-fail", "A failed check stops the whole service, until \"clusvcadm -e\" enables it.");
-	} else if (import_among(s.value, "standby")) {
+	} else if (import_among(s.value, "standby fence")) {
 		r->policy = r->policy ?: RELOCATE;
 		import_differs(
 			s.xml, "on-fail", "A failed check moves this service, and leaves the node's other services there.");
@@ -225,7 +245,7 @@ static struct recovery recovery_of(const struct import *c, const struct import_r
 		import_differs(limit.xml, "migration-threshold",
 			"The failures count for the whole service. It moves, but the node is not banned.");
 	IMPORT_EACH(struct import_op, op, p->ops)
-		read_on_fail(c, op, &r);
+		read_on_fail(c->has_fencing && p->info.fate != IMPORT_REPLICA, op, &r);
 	return r;
 }
 

@@ -61,10 +61,23 @@ static bool may_depend(const struct import *c, const struct import_relation *rel
 	return true;
 }
 
+static void tell_reversed(const struct import_relation *rel)
+{
+	import_differs(rel->xml, "reversed-order",
+		"It is reversed: %s starts first, since %s must run beside it. "
+		"A server that binds to a floating address then needs net.ipv4.ip_nonlocal_bind.",
+		rel->rsc->service->name, rel->other->service->name);
+}
+
 static void add_order(struct import *c, struct import_relation *rel)
 {
 	struct import_service *s = rel->rsc->service, *other = rel->other->service;
 
+	/* The instances on the other nodes do without it anyway. */
+	if (rel->rsc->info.fate == IMPORT_INSTANCES && rel->other->info.fate != IMPORT_INSTANCES && is_colocated(c, other, s)) {
+		tell_reversed(rel);
+		return;
+	}
 	if (!may_depend(c, rel)) {
 		rel->hard = false;
 		return;
@@ -117,7 +130,10 @@ static void add_colocation(struct import *c, const struct import_relation *rel)
 	} else if (rel->hard) {
 		add_with(c, rel);
 	} else {
-		import_push_once(rel->kind == IMPORT_WITH ? &s->with.soft : &s->apart.soft, other);
+		struct import_rule *rule = rel->kind == IMPORT_WITH ? &s->with : &s->apart;
+
+		import_push_once(&rule->soft, other);
+		rule->weight = rel->weight > rule->weight ? rel->weight : rule->weight;
 		import_differs(rel->xml, "soft-colocation",
 			"It counts only at a start, among nodes that the failover domain rates alike.");
 	}
@@ -129,7 +145,9 @@ static void add_optional_order(struct import *c, const struct import_relation *r
 
 	if (import_has(&s->depend.hard, other) || import_has(&s->with.hard, other))
 		return;
-	if (!rel->only_stops && may_rank && add_edge(c, YIELDS, s, other))
+	if (!rel->only_stops && import_has(&other->waits_for, s))
+		tell_reversed(rel);
+	else if (!rel->only_stops && may_rank && add_edge(c, YIELDS, s, other))
 		import_differs(rel->xml, "optional-order",
 			"It becomes a priority: the first service begins its start first, but nothing waits.");
 	else
@@ -195,6 +213,17 @@ static void rank(struct import *c)
 		settle_priority(c, s);
 }
 
+/* Under Pacemaker, the resources before a blocked one run on. */
+static void tell_reach(const struct import_relation *rel)
+{
+	const struct import_service *s = rel->rsc->service;
+	const bool may_block = rel->kind == IMPORT_APART || rel->rsc->active_nodes & ~rel->other->active_nodes;
+
+	if (rel->hard && may_block && s->members.n > 1 && (rel->rsc != s->members.at[0] || !import_is(s->xml, "group")))
+		import_differs(rel->xml, "whole-service",
+			"It holds for all of the service %s. If it cannot be met, no part of that runs.", s->name);
+}
+
 static bool is_across(const struct import_relation *rel)
 {
 	return rel->rsc->service != rel->other->service;
@@ -234,6 +263,8 @@ void import_relate_services(struct import *c)
 			add_optional_order(c, rel, may_rank);
 		else if (is_across(rel))
 			tell_mixed_modes(rel);
+		if (is_across(rel))
+			tell_reach(rel);
 	}
 	rank(c);
 }

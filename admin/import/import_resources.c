@@ -22,7 +22,7 @@ static void read_op(struct import *c, struct import_rsc *p, xmlNode *xml, const 
 	const struct import_scope scope = { .rsc = p, .op = op };
 	const unsigned usual_timeout_s = import_seconds(import_get(&c->properties, "default-action-timeout"), 0);
 	struct import_list settings = { 0 };
-	struct import_setting enabled, delay;
+	struct import_setting enabled, delay, role;
 
 	*op = (struct import_op){ .name = name, .xml = xml };
 	op->interval_s = import_seconds(op_value(op, &settings, "interval"), 0);
@@ -40,8 +40,9 @@ static void read_op(struct import *c, struct import_rsc *p, xmlNode *xml, const 
 	if (import_seconds(delay, 0) && import_runs(p))
 		import_differs(
 			delay.xml, "start-delay", "start-delay is left out. The first check comes one interval after the start.");
-	if (import_among(op_value(op, &settings, "role").value, "Stopped"))
-		import_differs(xml, "stopped-monitor",
+	role = op_value(op, &settings, "role");
+	if (import_among(role.value, "Stopped"))
+		import_differs(role.xml, "stopped-monitor",
 			"It is left out. Hawser's preflight check reports disks and addresses on other nodes.");
 	else if (import_bool(enabled.xml, enabled.value, true))
 		import_push(&p->ops, op);

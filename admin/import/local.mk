@@ -12,4 +12,4 @@ libimport_la_SOURCES = \
 hawser_SOURCES += admin/hawser/hawser_import.c
 hawser_CPPFLAGS += -I$(srcdir)/admin/import
 dist_man_MANS += man/hawser-import.8
-EXTRA_DIST += tests/golden/import
+EXTRA_DIST += tests/cli/test_import.py tests/cli/test_import_placement.py tests/golden/import

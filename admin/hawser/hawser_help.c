@@ -19,6 +19,7 @@ static const struct row {
 	{ "add a fence device", "hawser add fencing", "stonith create" },
 	{ "add an arbiter", "ccs_tool arbiter HOST", "quorum device add" },
 	{ "translate Pacemaker's configuration", "hawser import", NULL },
+	{ "take a Pacemaker cluster over", "hawser takeover", NULL },
 	{ "start the web console", "systemctl enable --now hawser-console", NULL },
 	{ .task = "Look" },
 	{ "see nodes, services and problems", "hawser status", "status" },

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rg_member.h"
+#include "rg_v7.h"
 
 /* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
 static const uint32_t kind_since[RG_NMSGS] = {
@@ -63,4 +64,21 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 		if (!has_field(version, d->fields[i].id))
 			clear_field(m, &d->fields[i]);
 	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
+}
+
+void rg_proto_set(struct rg_cluster *c, uint32_t version)
+{
+	if (!rg_has(c, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
+		rg_v7_ledger_upgrade(c);
+	c->group_version = version;
+}
+
+void rg_proto_save(const struct rg_cluster *c, Hawser__RgSnapshot *snap)
+{
+	snap->protocol = c->group_version;
+}
+
+void rg_proto_load(struct rg_cluster *c, const Hawser__RgSnapshot *snap)
+{
+	c->group_version = snap->protocol ? snap->protocol : RG_PROTO_MIN;
 }

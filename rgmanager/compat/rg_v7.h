@@ -8,6 +8,11 @@
 
 struct rg;
 
+/* rg_proto.c: the group's protocol version, which is replicated state */
+void rg_proto_set(struct rg_cluster *c, uint32_t version);
+void rg_proto_save(const struct rg_cluster *c, Hawser__RgSnapshot *snap);
+void rg_proto_load(struct rg_cluster *c, const Hawser__RgSnapshot *snap);
+
 /* rg_unrecorded.c */
 void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
 const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why its stop must fail, after "this node"; or NULL */

@@ -10,6 +10,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_CAPACITY] = 8,
 	[RG_F_CHECK_FENCES] = 8,
 	[RG_F_LEADERS_RETURN] = 8,
+	[RG_F_LOCAL_INSTANCES] = 8,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -15,6 +15,7 @@ enum rg_feature {
 	RG_F_CAPACITY, /* demand= against capacity= */
 	RG_F_CHECK_FENCES, /* __on_failure="fence" */
 	RG_F_LEADERS_RETURN, /* a service fails back when the copy of a service that runs with it has caught up */
+	RG_F_LOCAL_INSTANCES, /* instances with node-local resources */
 	RG_NFEATURES
 };
 

@@ -95,7 +95,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		     rg_obstacles_save(src, &obstacles) == 0;
 
 	CLUSTER_FIELDS(RG_COPY_FIELD);
-	snap.protocol = src->group_version;
+	rg_proto_save(src, &snap);
 	snap.required_version = src->required_version;
 	snap.maintenance = src->maintenance;
 	snap.version = src->version;
@@ -218,7 +218,6 @@ static void forget(struct rg *rg)
 		.n_svcs = c->n_svcs,
 		.room_svcs = c->room_svcs,
 		.by_name = c->by_name,
-		.group_version = c->group_version,
 	};
 	rg_policies_renew(rg);
 }
@@ -239,7 +238,7 @@ static int cluster_load(struct rg *rg, const Hawser__RgSnapshot *src)
 	struct rg_cluster *dst = &rg->cluster;
 	int r;
 
-	dst->group_version = src->protocol ? src->protocol : RG_PROTO_MIN;
+	rg_proto_load(dst, src);
 	dst->required_version = src->required_version;
 	nodes_load(rg, src);
 	if (src->version)

@@ -133,9 +133,7 @@ static void drop_requests_of(struct rg *rg, uint32_t nodeid)
 
 void rg_proto_view(struct rg *rg, uint32_t version)
 {
-	if (!rg_has(&rg->cluster, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
-		rg_v7_ledger_upgrade(&rg->cluster);
-	rg->cluster.group_version = version;
+	rg_proto_set(&rg->cluster, version);
 	rg_probes_resend(rg);
 	rg_answers_view(rg);
 }

@@ -78,7 +78,7 @@ static bool may_expand_local(const struct rg_cluster *c)
 		if (s->policy && s->policy->local_instances && (rg_is_left_alone(s) || rg_frozen_dependent(c, s)))
 			return false;
 	}
-	return c->group_version >= RG_LOCAL_INSTANCES_SINCE && (rg_has_instances(c) || !c->rm->instanced || may_expand(c));
+	return rg_has(c, RG_F_LOCAL_INSTANCES) && (rg_has_instances(c) || !c->rm->instanced || may_expand(c));
 }
 
 uint32_t rg_version_due(const struct rg_cluster *c, const char **ret_rule)

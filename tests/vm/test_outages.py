@@ -13,7 +13,7 @@ pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 # As the guide has it: fenced does the startup fencing.
 DLM = vm_light.KERNEL_DLM.split("until", maxsplit=1)[0].replace("fence_all", "enable_startup_fencing=0\nfence_all")
 # A record is acknowledged on the host when it is on the disk. All nodes append to one file.
-# They lock it, since GFS2 lets simultaneous appends of two nodes overwrite each other.
+# They lock it, since GFS2 lets simultaneous appends of two nodes overwrite each other, also without a fault.
 WRITE = DLM + """
 modprobe gfs2 && mkdir /run/data || exit 3
 until mount -t gfs2 -o noatime /dev/vda /run/data; do sleep 2; done

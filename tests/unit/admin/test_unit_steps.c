@@ -118,8 +118,10 @@ static int end(void **state)
 
 static void dlmd_gets_its_signal_only_when_it_is_known_to_be_unused(void **state)
 {
+	static uint32_t client = 5;
+
 	begin(WORDS("dlm_tool dump", "client 1 pid 5 space - slot 0\nclient 2 pid 6 space app slot 0"));
-	m.space.client_pids = (uint32_t[]){ 5 };
+	m.space.client_pids = &client;
 	for (int obstacle = 0; obstacle <= 4; obstacle++) {
 		m.space.locks = obstacle == 0;
 		m.space.n_client_pids = obstacle == 1;

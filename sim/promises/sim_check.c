@@ -309,7 +309,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.from, "starting") == 0 &&
 		strcmp(a->u.note.to, "started") == 0)
 		sim_forget_failures(w, node, a->u.note.object);
-	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "disabled") == 0)
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 &&
+		(strcmp(a->u.note.to, "disabled") == 0 || strcmp(a->u.note.to, "recovering") == 0))
 		sim_remember_disabling(w, node, a->u.note.object);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);

@@ -112,7 +112,8 @@ void sim_remember_disabling(struct sim_world *w, unsigned node, const char *svc)
 	if (!s || !s->policy)
 		return;
 	past = past_of(w, s->policy);
-	if (file_disables(s->policy, &past))
+	/* recovery="manual" counts when the owner is lost, although the disable follows only the fencing. */
+	if (s->state == RG_RECOVERING ? s->policy->recovery == RG_MANUAL : file_disables(s->policy, &past))
 		sim_check_asked(w, s->policy->service, sim_clusvcadm_op("disable"));
 }
 

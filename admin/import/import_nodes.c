@@ -54,7 +54,7 @@ static bool is_address_of(const struct import *c, const char *address, const cha
 }
 
 /* Hawser's first link is the address of the node's name. Another ring0_addr takes that address's place, or becomes a new link. */
-static void write_links(struct import *c, const struct import_host *host, const struct import_list *keys)
+static void write_links(struct import *c, const struct import_host *host, const struct import_list *keys, bool may_add)
 {
 	const struct import_setting first = import_get(keys, "ring0_addr");
 	const bool moves = first.value && !is_address_of(c, first.value, host->info.name);
@@ -69,7 +69,7 @@ static void write_links(struct import *c, const struct import_host *host, const 
 		if (other.value)
 			import_add(host->out, other.xml, "altname", "name", swaps ? first.value : other.value);
 	}
-	if (moves && !moved_to && c->in->same_address) {
+	if (moves && !moved_to && may_add) {
 		import_add(host->out, first.xml, "altname", "name", first.value);
 		moved_to = n_links;
 	}
@@ -85,12 +85,33 @@ static void write_links(struct import *c, const struct import_host *host, const 
 	}
 }
 
-static void add_listed_host(struct import *c, xmlNode *entry, xmlNode *nodes)
+static const char *name_of_entry(const struct import_list *keys, xmlNode *nodes)
+{
+	const char *name = import_get(keys, "name").value ?: name_in_cib(nodes, import_get(keys, "nodeid").value);
+
+	return name ?: import_get(keys, "ring0_addr").value;
+}
+
+/* A link exists on all nodes or on none. */
+static bool needs_new_link(const struct import *c, xmlNode *list, xmlNode *nodes)
+{
+	if (!c->in->same_address || xmlChildElementCount(list) > CLU_MAX_NODES)
+		return false;
+	IMPORT_CHILDREN(entry, list, "node") {
+		const struct import_list keys = import_keys(entry);
+		const char *address = import_get(&keys, "ring0_addr").value;
+
+		if (!address || is_address_of(c, address, name_of_entry(&keys, nodes)))
+			return false;
+	}
+	return true;
+}
+
+static void add_listed_host(struct import *c, xmlNode *entry, xmlNode *nodes, bool may_add_link)
 {
 	const struct import_list keys = import_keys(entry);
 	const struct import_setting id = import_get(&keys, "nodeid"), address = import_get(&keys, "ring0_addr");
-	const char *name = (import_get(&keys, "name").value ?: name_in_cib(nodes, id.value)) ?: address.value;
-	struct import_host *host = add_host(c, entry, name, import_number(id, 0));
+	struct import_host *host = add_host(c, entry, name_of_entry(&keys, nodes), import_number(id, 0));
 	const unsigned votes = import_number(import_get(&keys, "quorum_votes"), 1);
 
 	if (!host)
@@ -98,7 +119,7 @@ static void add_listed_host(struct import *c, xmlNode *entry, xmlNode *nodes)
 	host->info.address = address.value;
 	if (votes != 1)
 		import_set_number(host->out, "votes", votes);
-	write_links(c, host, &keys);
+	write_links(c, host, &keys, may_add_link);
 }
 
 static void number_hosts(struct import *c)
@@ -280,10 +301,10 @@ void import_nodes(struct import *c)
 {
 	xmlNode *nodes = import_take(import_child(c->configuration, "nodes")), *totem = import_child(c->corosync, "totem");
 	xmlNode *list = import_take(import_child(c->corosync, "nodelist")), *logging = import_child(c->corosync, "logging");
-	const bool listed = import_child(list, "node");
+	const bool listed = import_child(list, "node"), may_add_link = needs_new_link(c, list, nodes);
 
 	IMPORT_CHILDREN(entry, list, "node")
-		add_listed_host(c, entry, nodes);
+		add_listed_host(c, entry, nodes, may_add_link);
 	IMPORT_CHILDREN(node, nodes, "node")
 		read_cib_node(c, node, listed);
 	if (!c->hosts.n) {

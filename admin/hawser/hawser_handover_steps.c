@@ -135,15 +135,45 @@ static const char *start_restarts(struct takeover *t)
 	return why ?: await(t, JOIN_S, not_restarted, NULL);
 }
 
+static const char *force(const struct takeover *t, const json_t *primitive, const json_t *node, bool start)
+{
+	const json_t *request = json_pack("{s:s, s:b}", "id", task_string(primitive, "id"), "start", start);
+
+	return task_failure(takeover_ask(t, json_string_value(node), "force", request));
+}
+
+/*
+ * The usual order "demote the database, then stop its address" blocks that stop for good if Pacemaker plans anew in between.
+ * Such leftovers are stopped from the last to the first.
+ */
+static const char *stop_leftovers(const struct takeover *t)
+{
+	const json_t *status = takeover_pacemaker_status();
+	const char *why = task_failure(status) ?: json_string_value(json_array_get(json_object_get(status, "obstacles"), 0));
+
+	for (size_t i = json_array_size(primitives(t)); i--;) {
+		const json_t *p = json_array_get(primitives(t), i);
+		const char *id = task_string(p, "id");
+
+		if (!strcmp(task_string(p, "kind"), TAKEOVER_PLAIN) && task_has(json_object_get(t->record, "restarts"), id))
+			FOR_EACH(node, json_object_get(json_object_get(status, "active"), id))
+				why = why ?: force(t, p, node, false);
+	}
+	return why ?: takeover_pacemaker_settle();
+}
+
 static const char *freeze(struct takeover *t)
 {
 	const char *why = takeover_pacemaker_maintenance(true) ?: takeover_pacemaker_settle();
-	const json_t *status = why ? NULL : takeover_pacemaker_status();
+	const json_t *status;
 
+	if ((why = why ?: stop_leftovers(t)))
+		return why;
+	status = takeover_pacemaker_status();
 	FOR_EACH(id, json_object_get(t->record, "restarts"))
 		if (json_array_size(json_object_get(json_object_get(status, "active"), json_string_value(id))))
 			return task_format("Pacemaker has not stopped %s: see crm_mon", json_string_value(id));
-	return why ?: takeover_compare(t, status);
+	return takeover_compare(t, status);
 }
 
 static const char *would_stop(struct takeover *t, const char *unused)
@@ -166,7 +196,7 @@ static const char *start_sensors(const struct takeover *t, const json_t *status)
 
 		FOR_EACH(node, strcmp(task_string(p, "kind"), TAKEOVER_SENSOR) || task_flag(p, "stopped") ? NULL : t->nodes)
 			if (!why && !task_has(active, json_string_value(node)))
-				why = task_failure(takeover_ask(t, json_string_value(node), "sense", p));
+				why = force(t, p, node, true);
 	}
 	return why;
 }

@@ -74,7 +74,7 @@ const char *takeover_pacemaker_settle(void); /* waits until it has nothing to do
 const char *takeover_pacemaker_maintenance(bool on);
 /* What it would do out of maintenance mode, with these primitives stopped: takeover_read_actions(). */
 json_t *takeover_pacemaker_foresee(const json_t *stopped);
-const char *takeover_pacemaker_force_start(const char *id); /* on this node, also in maintenance mode */
+const char *takeover_pacemaker_force(const char *id, bool start); /* or stop; on this node, also in maintenance mode */
 const char *takeover_pacemaker_hold(const char *id, bool stopped);
 /* The next start promotes the copy on that node. */
 const char *takeover_pacemaker_prefer(const json_t *primitive, const json_t *nodes, const char *primary);

@@ -272,9 +272,9 @@ static json_t *unlock(const json_t *request)
 	return outcome(*folder ? remove_file(task_format("%s/PGSQL.lock", folder)) : NULL);
 }
 
-static json_t *sense(const json_t *request)
+static json_t *force(const json_t *request)
 {
-	return outcome(takeover_pacemaker_force_start(task_string(request, "id")));
+	return outcome(takeover_pacemaker_force(task_string(request, "id"), task_flag(request, "start")));
 }
 
 static json_t *receive(const json_t *request)
@@ -305,7 +305,7 @@ static const struct order {
 	{ "take-units", take_units },
 	{ "give-units", give_units },
 	{ "unlock", unlock },
-	{ "sense", sense },
+	{ "force", force },
 	{ TAKEOVER_LAST_ORDER, end },
 	{ 0 },
 };

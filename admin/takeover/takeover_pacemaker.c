@@ -64,9 +64,12 @@ const char *takeover_pacemaker_maintenance(bool on)
 		on ? "--update=true" : "--update=false"));
 }
 
-const char *takeover_pacemaker_force_start(const char *id)
+const char *takeover_pacemaker_force(const char *id, bool start)
 {
-	return failure(TASK_RUN(SBIN "crm_resource", "--resource", id, "--force-start", "--force"));
+	const char *why = failure(task_run(TAKEOVER_ORDER_S / 2, NULL,
+		TASK_ARGV(SBIN "crm_resource", "--resource", id, start ? "--force-start" : "--force-stop", "--force")));
+
+	return why || start ? why : failure(TASK_RUN(SBIN "crm_resource", "--resource", id, "--refresh"));
 }
 
 static const char *own_set(const char *id)

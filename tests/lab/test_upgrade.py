@@ -170,9 +170,12 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     for node in (n2, n3):
         upgrade(cluster, node)
         owners(cluster)
-    tracking = n2.read(lab_conf.CLUSTER_CONF).replace("</service>", '<track name="t" link="lo"/></service>', 1)
-    n2.write("/tmp/tracking.conf", tracking.replace('config_version="1"', 'config_version="2"'))
-    assert "while n1 runs release 1.0.0" in n2.run("ccs_tool", "update", "--lax", "/tmp/tracking.conf", timeout=60).err
+    conf = n2.read(lab_conf.CLUSTER_CONF).replace('config_version="1"', 'config_version="2"')
+    for old, new in (("</service>", '<track name="t" link="lo"/></service>'),
+                     ("<service ", '<service __on_failure="fence" '), ("<service ", '<service demand="cpu=0" '),
+                     ("<rm", '<environment><variable name="a" value="b"/></environment><rm')):
+        n2.write("/tmp/new.conf", conf.replace(old, new, 1))
+        assert "while n1 runs release 1.0.0" in n2.run("ccs_tool", "update", "--lax", "/tmp/new.conf", timeout=60).err
     for words in ("-r b -m n1", "-r c -m n2"):
         n2.run("clusvcadm", *words.split(), timeout=30)
     assert (owners(cluster)["b"], owners(cluster)["c"]) == ("n1", "n2")

@@ -86,7 +86,7 @@ refused 'did you mean ipaddr' $t addfence -C new fence_apc ipadr=10.9.0.3
 
 # A cluster of two that grows.
 rm "$HAWSER_CONF"
-expect 1 '17|at most|15' $t create a-name-that-is-too-long
+expect 1 '1 to 63 characters' $t create "$(printf 'n%.0s' {1..64})"
 [ ! -e "$HAWSER_CONF" ] || { echo "FAIL: an invalid skeleton was written"; failed=1; }
 expect 0 '^$' $t create -2 beta
 expect 0 '' $t addnode -C -n 1 n1

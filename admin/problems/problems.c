@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include <stdarg.h>
 
-#include "clu_running.h"
 #include "clu_table.h"
 #include "problems_parts.h"
 
@@ -117,20 +116,35 @@ static const json_t *trusted(const struct problems *p, const char *part, const c
 	return p->quorate && json_is_object(value) && !text_is(GET(p->state, "daemons"), daemon, "silent") ? value : NULL;
 }
 
-/* The remedies of all other problems would start Hawser beside it. */
-static json_t *beside_pacemaker(const char *node)
+/* Returns the verdicts on survival. */
+static json_t *apply_rules(struct problems *p)
 {
-	return json_pack("{s:[o], s:[]}", "problems",
-		clu_finding_json(&(struct clu_finding){ "pacemaker", "fault", ABOUT("node", node), "Hawser does not run here",
-			"Pacemaker manages this node", CLU_PACEMAKER_ADVICE }),
-		"survival");
+	const json_t *state = p->state, *peer;
+	json_t *survival;
+
+	if (!problems_is_pair(state)) {
+		problems_of_cluster(p);
+		problems_of_daemons(p, p->node, state);
+	}
+	EACH(peer, GET(state, "peers"))
+		problems_of_daemons(p, text_of(peer, "name"), peer);
+	problems_of_nodes(p);
+	problems_of_services(p);
+	problems_of_replicas(p);
+	problems_of_disks(p);
+	survival = problems_of_survival(p);
+	problems_of_alerts(p);
+	problems_of_pair(p);
+	problems_of_routers(p, p->node, state);
+	EACH(peer, GET(state, "peers"))
+		problems_of_routers(p, text_of(peer, "name"), peer);
+	return survival;
 }
 
-static json_t *judge(const json_t *state)
+json_t *problems_judge(const json_t *state)
 {
 	struct problems p = { .state = state, .node = text_of(state, "node"), .now = number_of(state, "time") };
 	json_t *all = json_array(), *survival;
-	const json_t *peer;
 
 	p.quorate = is_set(GET(state, "quorum"), "quorate");
 	p.services = GET(trusted(&p, "cluster", "rgmanager"), "services");
@@ -140,22 +154,9 @@ static json_t *judge(const json_t *state)
 	p.by_key = json_object();
 	for (unsigned i = 0; i < PROBLEM_NSEVERITIES; i++)
 		p.found[i] = json_array();
-	if (!problems_is_pair(state)) {
-		problems_of_cluster(&p);
-		problems_of_daemons(&p, p.node, state);
-	}
-	EACH(peer, GET(state, "peers"))
-		problems_of_daemons(&p, text_of(peer, "name"), peer);
-	problems_of_nodes(&p);
-	problems_of_services(&p);
-	problems_of_replicas(&p);
-	problems_of_disks(&p);
-	survival = problems_of_survival(&p);
-	problems_of_alerts(&p);
-	problems_of_pair(&p);
-	problems_of_routers(&p, p.node, state);
-	EACH(peer, GET(state, "peers"))
-		problems_of_routers(&p, text_of(peer, "name"), peer);
+	if (is_set(state, "pacemaker"))
+		problems_of_pacemaker(&p);
+	survival = is_set(state, "pacemaker") ? json_array() : apply_rules(&p);
 	for (unsigned i = 0; i < PROBLEM_NSEVERITIES; i++) {
 		json_array_extend(all, p.found[i]);
 		json_decref(p.found[i]);
@@ -163,9 +164,4 @@ static json_t *judge(const json_t *state)
 	problems_link_causes(&p, all);
 	json_decref(p.by_key);
 	return json_pack("{s:o, s:o}", "problems", all, "survival", survival);
-}
-
-json_t *problems_judge(const json_t *state)
-{
-	return is_set(state, "pacemaker") ? beside_pacemaker(text_of(state, "node")) : judge(state);
 }

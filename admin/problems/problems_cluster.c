@@ -2,6 +2,7 @@
 /* Problems of quorum, daemons, links, the configuration, and nodes. */
 #include <stdio.h>
 
+#include "clu_running.h"
 #include "problems_parts.h"
 
 #define LONG_MAINTENANCE_S 3600
@@ -30,6 +31,15 @@ static void outdated_console(struct problems *p, const char *node, const json_t 
 		problem_cause(f, "%s has changed since its start", json_is_string(file) ? json_string_value(file) : "?");
 		problem_remedy(f, "on %s: hawser-console -t && systemctl restart hawser-console", node);
 	}
+}
+
+/* It stands alone: the remedies of all other problems would start Hawser beside Pacemaker. */
+void problems_of_pacemaker(struct problems *p)
+{
+	json_t *f = problem_add(p, PROBLEM_FAULT, "pacemaker", ABOUT("node", p->node), "Hawser does not run on %s", p->node);
+
+	problem_cause(f, "Pacemaker manages this node");
+	problem_remedy(f, CLU_PACEMAKER_ADVICE);
 }
 
 void problems_of_daemons(struct problems *p, const char *node, const json_t *view)

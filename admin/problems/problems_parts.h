@@ -43,6 +43,7 @@ const char *problems_short_name(const char *service); /* as clusvcadm takes it *
 bool problems_is_pair(const json_t *state); /* the machine is a router of a pulse pair, and no cluster node */
 
 /* view: the state, or one of its "peers". */
+void problems_of_pacemaker(struct problems *p);
 void problems_of_daemons(struct problems *p, const char *node, const json_t *view);
 void problems_of_exports(struct problems *p, const char *node, const json_t *view);
 void problems_of_routers(struct problems *p, const char *node, const json_t *view);

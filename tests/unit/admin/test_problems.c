@@ -270,6 +270,7 @@ static void one_cause_is_one_problem(void **state)
 			"warning[node-not-ready service-down replica-out-of-sync]" },
 		{ "{}", "{" METHODS("'failed'") "}", "warning[fence-method cannot-fence]" },
 		{ "{}", "{'quorum':null,'daemons':{'fenced':'down'}}", "fault[daemon-down daemon-down]" },
+		{ "{}", "{'pacemaker':true,'daemons':{'fenced':'down'}}", "fault[pacemaker]" },
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

@@ -52,7 +52,9 @@ const char *clu_amounts_read(const char *text, struct clu_quantities *names, str
 	struct clu_amounts read = { { 0 } };
 	const char *fault = text ? read_pairs(text, names, &read) : NULL;
 
-	*ret = fault ? (struct clu_amounts){ { 0 } } : read;
+	if (fault)
+		read = (struct clu_amounts){ { 0 } };
+	*ret = read;
 	return fault;
 }
 

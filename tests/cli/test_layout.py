@@ -330,7 +330,8 @@ def test_a_page_that_is_named_exists():
 
 
 def test_the_route_of_a_service_has_one_writer():
-    writes = re.compile(r"(\bs|\bdst|svcs\[\w+\])->(want|armed|target|moving|home|tried\.n) = |rg_ids_(add|del)\(&s->tried"
+    writes = re.compile(r"(\bs|\bdst|svcs\[\w+\])->(want|armed|target|moving|home|tried\.n) = "
+                        r"|rg_ids_(add|del)\(&s->tried"
                         r"|>flags [|&]?= .*RG_FLAG_FROZEN")
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/") and writes.search(text(path))}

@@ -201,8 +201,8 @@ static bool is_refuted(const struct fdom *d)
 {
 	const struct fdom_early *e = &d->exec->early;
 
-	if (e->newest.tokens != e->first.tokens || e->newest.n_peers != e->first.n_peers || e->newest.epoch > e->first.epoch + 1 ||
-		(e->base.done && e->newest.epoch != e->base.epoch))
+	if (e->newest.tokens != e->first.tokens || e->newest.n_peers != e->first.n_peers ||
+		e->newest.epoch > e->first.epoch + 1 || (e->base.done && e->newest.epoch != e->base.epoch))
 		return true;
 	for (unsigned i = 0; i < e->first.n_peers; i++)
 		if (e->peers[i].cause && (e->newest.peers[i].packets != e->first.peers[i].packets ||

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Shapes and rounds from a seed. No I/O."""
+import dataclasses
 import random
 from typing import Callable, Collection
 from xml.etree.ElementTree import Element
@@ -23,13 +24,15 @@ def draw_shape(dice: random.Random, only: Collection[str] = ()) -> Shape:
     def chance(share: float) -> int:
         return int(dice.random() < share)
 
-    return Shape(nodes=nodes, quorum=quorum, fencing="watchdog" if quorum != "two_node" and chance(0.3) else "bmc",
-                 off_delay=dice.choice([0, 2, 2, 5]), links=dice.choice([1, 2]), token=dice.choice([1000, 3000]),
-                 join_delay=dice.choice([6, 60]), nested=chance(0.5), spread=chance(0.5), released=chance(0.15),
-                 db=dice.choice(("native", *SPELLINGS)), web=dice.choice(("native", *SPELLINGS)),
-                 proxy=dice.choice(SPELLINGS[1:]) if chance(0.5) else "none",
-                 disks="ocf" if chance(0.3) else "native", addresses="ocf" if chance(0.2) else "native",
-                 enabled=chance(0.5), override=chance(0.4), fstab=chance(0.4), outside=chance(0.5) * (nodes - 1) // 2)
+    shape = Shape(nodes=nodes, quorum=quorum, fencing="watchdog" if quorum != "two_node" and chance(0.3) else "bmc",
+                  off_delay=dice.choice([0, 2, 2, 5]), links=dice.choice([1, 2]), token=dice.choice([1000, 3000]),
+                  join_delay=dice.choice([6, 60]), nested=chance(0.5), spread=chance(0.5), released=chance(0.15),
+                  db=dice.choice(("native", *SPELLINGS)), web=dice.choice(("native", *SPELLINGS)),
+                  proxy=dice.choice(SPELLINGS[1:]) if chance(0.5) else "none",
+                  disks="ocf" if chance(0.3) else "native", addresses="ocf" if chance(0.2) else "native",
+                  enabled=chance(0.5), override=chance(0.4), fstab=chance(0.4), outside=chance(0.5) * (nodes - 1) // 2)
+    # Under the last release, this database does not listen on such an address, so no site can have begun so.
+    return dataclasses.replace(shape, released=0) if shape.db == "native" and shape.addresses == "ocf" else shape
 
 
 class Drawing:

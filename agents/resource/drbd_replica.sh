@@ -3,7 +3,8 @@
 # its peer, DRBD suspends writes until drbd-fence-peer has had the standby taken out of the record.
 #
 # The folder $run exists between start and stop. Its file "service" exists from promote to demote, for the handler.
-# Its file "met" says that DRBD has compared the two copies since the start. Its file "disk" caches read_disk.
+# Its file "met" says that DRBD has compared the two copies since the start.
+# Its file "known" has the state in which the data was last found to be the known one.
 # shellcheck shell=sh disable=SC2154
 
 # shellcheck source=agents/resource/agent_replica.sh
@@ -12,8 +13,8 @@ resource=$OCF_RESKEY_resource
 
 replica_prepare()
 {
-	OCF_RESKEY_name='' identify "drbd-disk-$OCF_RESKEY_RGMANAGER_service"
-	known_disk=${HAWSER_STATE_DIR:-/var/lib/hawser}/$id
+	OCF_RESKEY_name='' identify "drbd-data-$OCF_RESKEY_RGMANAGER_service"
+	known_data=${HAWSER_STATE_DIR:-/var/lib/hawser}/$id
 	OCF_RESKEY_name='' identify "drbd-replica-$resource"
 }
 
@@ -64,27 +65,56 @@ is_partial()
 		generations=$(drbdadm get-gi "$resource" 2>/dev/null) && ! printf '%s\n' "$generations" | grep -q '^0*4:'
 }
 
-# Sets $disk_id to the number that create-md has given to the first volume's disk. --force only reads beside the kernel.
-read_disk()
+# Sets $generations to a line for each volume: the ids of its data, newest first. It leaves out 0 (none) and 4 (new metadata).
+# A resynchronisation changes the first four digits of an id, and a promotion the last one, so only those between count.
+read_generations()
 {
-	{ read -r disk_id <"$run/disk"; } 2>/dev/null && return
-	disk_id=$(drbdadm -d dump-md "$resource" 2>/dev/null | sed -n '1s/^[^ ]*drbdmeta \(.*\) dump-md.*/\1 read-dev-uuid/p' |
-		xargs -r drbdmeta --force 2>/dev/null | grep -xE '[0-9A-F]{16}') || return
-	[ ! -d "$run" ] || echo "$disk_id" >"$run/disk"
+	generations=$(drbdadm get-gi "$resource" 2>/dev/null | awk -F : '{
+		ids = ""
+		for (i = 1; length($i) == 16; i++)
+			if ($i !~ /^....0*.$/)
+				ids = ids " " substr($i, 5, 11)
+		if (ids != "")
+			print substr(ids, 2)
+	}')
+	[ -n "$generations" ]
 }
 
-# A mirror that was made anew by hand is UpToDate too. So a disk counts only after it has followed a primary, or has been one.
-accept_disk()
+store_generations()
 {
-	read_disk && [ "$disk_id" != "$(cat "$known_disk" 2>/dev/null)" ] || return 0
-	echo "$disk_id" >"$known_disk.new" && sync "$known_disk.new" && mv "$known_disk.new" "$known_disk" ||
-		say warning "$known_disk cannot be written, so $resource may need --accept-loss after a restart: make room there"
+	[ "$generations" != "$(cat "$known_data" 2>/dev/null)" ] || return 0
+	new=$known_data.$$
+	echo "$generations" >"$new" && sync "$new" && mv "$new" "$known_data" && return
+	rm -f "$new"
+	say warning "$known_data cannot be written, so $resource may need --accept-loss after a restart: make room there"
+	return 1
 }
 
-is_another_disk()
+# A mirror that was made anew by hand is UpToDate too. So data counts only after it has followed a primary, or has been one.
+accept_data()
 {
-	[ -s "$known_disk" ] || accept_disk
-	[ -s "$known_disk" ] && read_disk && read -r accepted <"$known_disk" && [ "$disk_id" != "$accepted" ]
+	! read_generations || store_generations || :
+}
+
+# DRBD keeps only the last few generations, so the file has to follow them. They change with the state.
+is_other_data()
+{
+	state="$role $disk $connection $peer_role $peer_disk$volumes"
+	{ read -r known <"$run/known"; } 2>/dev/null && [ "$known" = "$state" ] && return 1
+	forget_state
+	read_generations || return
+	if [ -s "$known_data" ] && { [ "$role" != Primary ] || [ ! -e "$run/service" ]; }; then
+		printf '%s\n' "$generations" | awk '
+			NR == FNR { for (i = 1; i <= NF; i++) known[$i]; next }
+			{ for (i = 1; i <= NF; i++) if ($i in known) next; exit 1 }' "$known_data" - || return 0
+	fi
+	store_generations && [ -d "$run" ] && echo "$state" >"$run/known"
+	return 1
+}
+
+forget_state()
+{
+	[ ! -s "$run/known" ] || : >"$run/known"
 }
 
 # Sets $unsafe to a line for each setting, in the files or in the kernel, with which a failover could lose a write.
@@ -119,7 +149,7 @@ validate_all()
 
 bring_up()
 {
-	rm -f "$run/disk"
+	forget_state
 	read_state
 	said=$(attach adjust 2>&1)
 	said=$(printf %.300s "$said" | tr -s '\n' ' ')
@@ -165,7 +195,7 @@ replica_position()
 {
 	read_unsafe
 	read_state
-	has_data || rm -f "$run/disk"
+	has_data || forget_state
 	[ -n "$role" ] && ! among "$disk" 'Attaching Negotiating' || fail "$OCF_ERR_GENERIC" "$resource is not up"
 	[ -z "$frozen" ] || [ -n "$standbys" ] || fail "$OCF_ERR_GENERIC" "writes to $resource are suspended, and are resumed now"
 	[ "$peer_disk" != UpToDate ] || : >"$run/met"
@@ -178,7 +208,7 @@ replica_position()
 		echo "copy: unsafe"
 	else
 		echo "copy: - 0"
-		! is_another_disk || echo "restored: yes"
+		! is_other_data || echo "restored: yes"
 	fi
 	[ "$role" != Primary ] || echo "role: primary"
 	! standby_is_current || echo "standby: $peers 0"
@@ -209,7 +239,7 @@ await_standby()
 replica_promote()
 {
 	echo "$OCF_RESKEY_RGMANAGER_service" >"$run/service" || fail "$OCF_ERR_GENERIC" "$resource is not started on this node"
-	accept_disk
+	accept_data
 	read_state
 	[ "$role" != Primary ] || return 0
 	await_standby
@@ -245,12 +275,13 @@ replica_follow()
 		fail "$OCF_ERR_GENERIC" "$resource has no disk here: run drbdadm create-md $resource if the disk is new, then drbdadm adjust $resource"
 	[ "$connection" != StandAlone ] || fail "$OCF_ERR_GENERIC" \
 		"$resource is disconnected: run drbdadm connect $resource; after a split brain (see dmesg), --discard-my-data gives up this copy"
-	[ "$peer_role" != Primary ] || accept_disk
+	[ "$peer_role" != Primary ] || accept_data
 }
 
 # drbdadm does not run the handler while any of its files has an error. So this resumes writes too.
 replica_sync()
 {
+	forget_state
 	read_state
 	if [ -z "$standbys" ]; then
 		for minor in ${frozen:+$volumes}; do

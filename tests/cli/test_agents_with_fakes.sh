@@ -228,16 +228,12 @@ mv "$tmp/bin/drbdadm" "$tmp/bin/dump"
 fake bin/drbdadm <<'END'
 case $* in
 dump*) dump ;;
-get-gi*) echo "${generation:-7A52C3D1E0F49B86}:0:0:0" ;;
--d*) echo drbdmeta 0 v08 /dev/sdb internal dump-md ;;
+get-gi*) printf '%s:0001000000000004:0000000000000004:1:1:0:1:0:0:0\n' ${generation:-7A52C3D1E0F49B86} ;;
 primary*) sed -i '1s/Secondary/Primary/' "$tmp/kernel" ;;
 esac
 END
 fake bin/drbdsetup <<'END'
 [ $1 = status ] && cat "$tmp/kernel" || echo "$options"
-END
-fake bin/drbdmeta <<'END'
-echo "${uuid:-00000000000000A1}"
 END
 # prints [!] PATTERN: of the last command's output.
 prints()
@@ -255,13 +251,21 @@ expect 1 "is Inconsistent" generation=0000000000000004 OCF_RESKEY_RGMANAGER_acce
 expect 0 "" "$@" position && prints "restored: yes"
 expect 1 "is Inconsistent" "$@" promote
 expect 0 "" OCF_RESKEY_RGMANAGER_accept_loss=1 "$@" promote
-# Another disk counts once it follows a primary.
-echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
-expect 0 "" "$@" position && prints ! restored
-: >"$tmp/kernel"
-expect 1 "is not up" "$@" position
-echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
-expect 0 "" uuid=00000000000000B2 "$@" position && prints "restored: yes"
+restart_drbd()
+{
+	: >"$tmp/kernel"
+	expect 1 "is not up" "$@" position
+	echo "r0 role:Secondary disk:UpToDate connection:Connected role:Primary" >"$tmp/kernel"
+}
+# Data stays the same through its generations. A mirror that was made anew on the same disk counts once it follows a primary.
+restart_drbd "$@"
+expect 0 "" generation=1111111111111110:7A52C3D1E0F49B87 "$@" position && prints ! restored
+sed -i s/Connected/Connecting/ "$tmp/kernel"
+expect 0 "" generation=2222222222222220:1111111111111110 "$@" position && prints ! restored
+restart_drbd "$@"
+expect 0 "" generation="2222222222222220 3333333333333330" "$@" position && prints "restored: yes"
+expect 0 "" "$@" position && prints "restored: yes"
+expect 0 "" "$@" position && prints "restored: yes"
 expect 0 "" "$@" follow
 expect 0 "" "$@" position && prints ! restored
 # DRBD 9 with a diskless tie-breaker.

@@ -21,8 +21,10 @@
 #define WORDS 512u /* of a block; each holds the number of the write */
 #define BLOCK_BYTES (WORDS * 8)
 #define FLUSH_EVERY 12
-#define CHECK_EVERY 4
+#ifndef ROUND_US
 #define ROUND_US 200000 /* more requests would keep an emulated machine busy */
+#endif
+#define CHECK_EVERY 4
 #define MOST_ERRORS 5 /* in a row */
 #define WAIT_ROUNDS 2400
 

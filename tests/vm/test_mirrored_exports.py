@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Two nodes mirror three disks with DRBD, and serve them by GNBD, NFS and iSCSI. Clients write and verify.
 
-The third node is the client. The servers import the GNBD export too. HAWSER_VM_ROUNDS=3 makes 30 faults.
+The third node is the client. The servers import the GNBD export too. HAWSER_VM_ROUNDS=2 makes 30 faults.
 """
 import os
 import pathlib
@@ -19,8 +19,9 @@ pytestmark = pytest.mark.skipif(not ROUNDS, reason="release tier: HAWSER_VM_ROUN
 HERE = pathlib.Path(__file__).parent
 LIMIT = 900
 DISK_BYTES = 4 << 20
-FAULTS = ["switchover", "crash_of_the_primary", "broken_link", "switchover", "killed_nfs_server",
-          "crash_of_the_standby", "stopped_standby", "switchover", "detached_disk", "replaced_disk"]
+MOVES = ["switchover", "crash_of_the_primary", "switchover", "crash_of_the_standby", "switchover"]
+OTHER_FAULTS = ["broken_link", "killed_nfs_server", "stopped_standby", "detached_disk", "replaced_disk"]
+FAULTS = MOVES * 2 + OTHER_FAULTS
 
 
 def sample(name, element):
@@ -120,7 +121,7 @@ class Site:
         self.sh(self.primary, "drbdadm wait-connect r0\n"
                               "for v in 0 1 2; do drbdadm new-current-uuid --clear-bitmap r0/$v; done")
         self.run((self.client, JOIN), (self.primary, JOIN + SERVE), (self.standby, JOIN + SERVE))
-        self.on_servers("await '[ -s /var/lib/hawser/drbd-disk-disk ]'")
+        self.on_servers("await '[ -s /var/lib/hawser/drbd-data-disk ]'")
         self.sh(self.primary, "again clusvcadm -e disk --accept-loss -m " + self.primary.address)
         self.run(*((node, self.import_script(node)) for node in self.nodes))
         self.sh(self.client, "modprobe nfsv3; mount -o vers=3,nolock,timeo=100 10.78.0.40:/run/files files\n"
@@ -198,9 +199,8 @@ class Site:
     def replaced_disk(self):
         self.sh(self.primary, "clusvcadm -d replica:disk -m " + self.standby.address)
         self.goes_on_alone()
-        self.sh(self.standby, """await '! grep cs: /proc/drbd'; known=/var/lib/hawser/drbd-disk-disk; cp $known old-disk
-            cat /dev/zero >/dev/vda || sync /dev/vda; drbdadm create-md --force r0
-            clusvcadm -e replica:disk -m $(hostname); await '! cmp $known old-disk'""")
+        self.sh(self.standby, """await '! grep cs: /proc/drbd'; cat /dev/zero >/dev/vda || sync /dev/vda
+            drbdadm create-md --force r0; clusvcadm -e replica:disk -m $(hostname)""")
 
     def killed_nfs_server(self):
         self.sh(self.primary, "rpc.nfsd 0")
@@ -216,7 +216,9 @@ def make_disks(top, number):
 
 
 def prepare(top):
-    subprocess.run(["cc", "-O1", "-static", "-o", top / "writer", HERE / "gnbd_writer.c"], check=True)
+    # All four writers load one emulated server.
+    subprocess.run(["cc", "-O1", "-static", "-DROUND_US=900000", "-o", top / "writer", HERE / "gnbd_writer.c"],
+                   check=True)
     subprocess.run(["mkfs.ext4", "-q", "-b", "1024", "-j", top / "empty.ext4", "3M"], check=True)
     subprocess.run(["sh", "-ec", """mkdir fast; for agent in exportfs iSCSITarget iSCSILogicalUnit; do
         cp /usr/lib/ocf/resource.d/heartbeat/$agent .; OCF_ROOT=/usr/lib/ocf ./$agent meta-data >$agent.xml
@@ -245,7 +247,7 @@ def clients_write(boot, tmp_path_factory):
             node.kill()
 
 
-@pytest.mark.parametrize("fault", FAULTS * min(max(ROUNDS, 1), 3))
+@pytest.mark.parametrize("fault", FAULTS * min(max(ROUNDS, 1), 2))
 def test_no_record_is_lost_and_redundancy_returns(site, fault):
     getattr(site, fault)()
     site.works()
@@ -285,6 +287,20 @@ def test_restarted_mirror_is_the_same_disk(site):
     site.sh(site.standby, STOP_RGMANAGER)
     site.sh(site.primary, STOP_RGMANAGER)
     site.on_servers("again rgmanager")
+    site.works()
+
+
+def test_mirror_made_anew_on_the_same_disks_is_not_served(site):
+    down = "clusvcadm -d replica:disk -m $(hostname); await '! grep cs: /proc/drbd'\n"
+    site.sh(site.primary, "clusvcadm -d disk; await '! grep ro:Primary /proc/drbd'")
+    site.on_servers(down + "cp /dev/vda old-disk; drbdadm create-md --force r0/0; drbdadm up r0")
+    site.sh(site.primary, "drbdadm wait-connect r0; drbdadm new-current-uuid --clear-bitmap r0/0")
+    site.on_servers("clusvcadm -e replica:disk -m $(hostname)")
+    site.sh(site.primary, """await 'clusvcadm -e disk -m $(hostname) | grep restored || grep ro:Primary /proc/drbd'
+        ! grep ro:Primary /proc/drbd""")
+    site.on_servers(down + "dd if=old-disk of=/dev/vda bs=1M conv=fsync")
+    site.on_servers("clusvcadm -e replica:disk -m $(hostname)")
+    site.sh(site.primary, "again clusvcadm -e disk -m $(hostname)")
     site.works()
 
 

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* gnbd_import --follow: keeps this node's imports as cluster.conf says. Once they match, only ccsd wakes it. */
+/* gnbd_import --follow: keeps this node's imports as cluster.conf says. Once they match, ccsd or SIGCONT wakes it. */
 #include "config.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
 
 #include "clu_capture.h"
 #include "clu_client.h"
@@ -131,19 +134,49 @@ static int open_pending(void)
 	return fd;
 }
 
+/* An older process ignores SIGCONT, where another signal would end it. */
+static int open_wakeup(void)
+{
+	sigset_t set;
+	int fd;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGCONT);
+	fd = sigprocmask(SIG_BLOCK, &set, NULL) < 0 ? -1 : signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
+	if (fd < 0)
+		gnbd_error("signals cannot be received, so the imports are checked every %u s: %s", RETRY_MS / 1000, strerror(errno));
+	return fd;
+}
+
+/* False: ccsd has gone. */
+static bool await_news(struct clu_client *ccsd, int wakeup, uint32_t ms)
+{
+	struct pollfd fds[] = { { .fd = wakeup, .events = POLLIN }, { .fd = ccsd ? clu_client_fd(ccsd) : -1, .events = POLLIN } };
+	struct clu_buf news = CLU_BUF_INIT;
+	struct signalfd_siginfo info;
+	int r = ccsd ? clu_client_next(ccsd, 0, &news) : -ETIMEDOUT;
+
+	if (r == -ETIMEDOUT && poll(fds, 2, (int)(wakeup < 0 ? RETRY_MS : ms)) > 0) {
+		if (fds[0].revents && read(wakeup, &info, sizeof(info)) < 0)
+			gnbd_error("a signal cannot be read: %s", strerror(errno));
+		if (fds[1].revents)
+			r = clu_client_next(ccsd, 0, &news);
+	}
+	clu_buf_free(&news);
+	return !r || r == -ETIMEDOUT;
+}
+
 void import_follow(struct import_server *s, uint32_t ready_s)
 {
 	static const char *const lock_start[] = { HAWSER_LIBEXEC_DIR "/hawser-unit-start", "lock_spaces", NULL };
 	const uint64_t ready_ms = nbd_now_ms() + ready_s * UINT64_C(1000);
-	const int pending = open_pending();
+	const int pending = open_pending(), wakeup = open_wakeup();
 	struct clu_client *ccsd = NULL;
 
 	setlinebuf(stdout);
 	for (bool ready = false;;) {
-		struct clu_buf news = CLU_BUF_INIT;
 		struct round round = { .holds_start = true };
 		bool done;
-		int r;
 
 		if (!ccsd && (clu_client_connect("ccsd", RETRY_MS, 0, &ccsd) || clu_client_subscribe(ccsd, RETRY_MS)))
 			ccsd = clu_client_close(ccsd);
@@ -159,9 +192,7 @@ void import_follow(struct import_server *s, uint32_t ready_s)
 				gnbd_error("the start goes on without %s, which is tried again", ccsd ? "an import" : "ccsd");
 			ready = !clu_notify("READY=1");
 		}
-		r = ccsd ? clu_client_next(ccsd, done && ready ? IDLE_MS : RETRY_MS, &news) : poll(NULL, 0, RETRY_MS);
-		if (r && r != -ETIMEDOUT)
+		if (!await_news(ccsd, wakeup, done && ready ? IDLE_MS : RETRY_MS))
 			ccsd = clu_client_close(ccsd);
-		clu_buf_free(&news);
 	}
 }

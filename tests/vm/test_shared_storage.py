@@ -49,15 +49,20 @@ while sleep 6; do (
 
 
 class Pair:
+    servers = (1,)
+    kept = KEPT
+    here = HERE
+
     def __init__(self, network, top):
         self.top = top
-        self.nodes = [Machine(network, number, folder=str(top / "vm"), memory=640, share=[str(top)], disks=disks)
-                      for number, disks in ((1, [str(top / "disk")]), (2, []))]
+        self.nodes = [Machine(network, number, folder=str(top / "vm"), memory=640, share=[str(top)],
+                              disks=[str(top / ("disk%d" % number))] if number in self.servers else [])
+                      for number in (1, 2)]
         self.crashes = 0
 
     def script(self, node, text):
         return "PATH=%s:$PATH stage=%s top=%s own=%s kept='%s' bytes=%d; cd /root\n%s" % (
-            vm_light.SBIN, vm_light.STAGE, self.top, self.top / node.name, KEPT, BATCH * 16, text)
+            vm_light.SBIN, vm_light.STAGE, self.top, self.top / node.name, self.kept, BATCH * 16, text)
 
     def logs(self):
         return "".join("\n%s:\n%s" % (path.name, path.read_text("utf-8", "replace")[-4000:])
@@ -84,14 +89,27 @@ class Pair:
                 command = "cp -rp /etc/cluster $top/n2/etc/"
             self.run([node for node in self.nodes if where in ("all", node.name)], command)
 
+    def section(self, title, page=PAGE):
+        text = page.read_text("utf-8").split("\n## %s\n" % title)[1].split("\n## ")[0]
+        for theirs, ours in self.here.items():
+            text = text.replace(theirs, ours)
+        return text
+
+    def commands(self, title, page=PAGE):
+        return re.findall(r"^(all|n1|n2)# (.*)", self.section(title, page), re.M)
+
     def follow(self, title):
-        for name, text in re.findall(r"Write `(\S+)` on n1.*?```xml\n(.*?)```", section(title), re.S):
+        for name, text in re.findall(r"Write `(\S+)` on n1.*?```xml\n(.*?)```", self.section(title), re.S):
             self.nodes[0].write("/root/" + name, text)
-        self.type(commands(title))
+        self.type(self.commands(title))
+
+    def export(self):
+        self.follow("Export the disk")
 
     def form(self):
-        with open(self.top / "disk", "wb") as disk:
-            disk.truncate(DISK_BYTES)
+        for path in [path for node in self.nodes for path in node.disks]:
+            with open(path, "wb") as disk:
+                disk.truncate(DISK_BYTES)
         (self.top / "records").write_text("".join("%15d\n" % n for n in range(BATCH * 5000)))
         for name, text in (("n1.count", "0\n"), ("n2.count", "0\n"), ("fencings", "")):
             (self.top / name).write_text(text)
@@ -132,25 +150,19 @@ class Pair:
         self.crashes += 1
         self.wait(lambda: self.fencings() == self.crashes)
 
-
-def section(title):
-    text = PAGE.read_text("utf-8").split("\n## %s\n" % title)[1].split("\n## ")[0]
-    for theirs, ours in HERE.items():
-        text = text.replace(theirs, ours)
-    return text
+    def shut_down(self, node):
+        node.begin("systemctl reboot")
+        self.wait(lambda: not node.is_on())
 
 
-def commands(title):
-    return re.findall(r"^(all|n1|n2)# (.*)", section(title), re.M)
-
-
-@pytest.fixture(name="site", scope="module")
-def the_page_is_typed(network, tmp_path_factory):
+def type_the_page(kind, top):
     own_network = Network()  # the session's has an n1 and an n2 already
-    site = Pair(own_network, tmp_path_factory.mktemp("storage"))
+    site = kind(own_network, top)
     try:
         site.form()
-        for title in ("Install", "Export the disk", "Make the volume and the file system", "Mount it, and serve it"):
+        site.follow("Install")
+        site.export()
+        for title in ("Make the volume and the file system", "Mount it, and serve it"):
             site.follow(title)
         site.type([("n1", "cd /srv/www && mkdir new && touch new/n1 new/n2 && mv new records")])
         site.works()
@@ -159,6 +171,11 @@ def the_page_is_typed(network, tmp_path_factory):
         for node in site.nodes:
             node.kill()
         own_network.close()
+
+
+@pytest.fixture(name="site", scope="module")
+def the_page_is_typed(network, tmp_path_factory):
+    yield from type_the_page(Pair, tmp_path_factory.mktemp("storage"))
 
 
 # A restart of fenced or cman includes every daemon above it, also dlm_controld and lvmlockd.
@@ -222,8 +239,7 @@ def test_growth(site):
 @pytest.mark.parametrize("index", [1, 0], ids=["client", "server"])
 def test_reboot(site, index):
     node = site.nodes[index]
-    node.begin("systemctl reboot")
-    site.wait(lambda: not node.is_on())
+    site.shut_down(node)
     site.boot([node])
     site.works()
 
@@ -241,13 +257,13 @@ def test_crash_and_replacement_of_the_client(site):
     site.works(site.nodes[:1])
     shutil.rmtree(site.top / "n2")
     site.boot(site.nodes[1:])
-    copy, *start = commands("Replace a node")
-    site.type([copy, *(("n2", command) for _, command in commands("Install")[:-1]), *start])
+    copy, *start = site.commands("Replace a node")
+    site.type([copy, *(("n2", command) for _, command in site.commands("Install")[:-1]), *start])
     site.works()
 
 
 def test_stop_and_start_of_the_cluster(site):
-    *stop, start = commands("Stop and start everything")
+    *stop, start = site.commands("Stop and start everything")
     site.type([*stop, ("all", "! grep gfs2 /proc/mounts && [ ! -e /dev/gnbd/data ] && [ ! -e /dev/data/www ]"), start])
     site.works()
 

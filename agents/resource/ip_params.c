@@ -101,6 +101,9 @@ int ip_params_read(getter get, struct ip_params *ret, char *why, size_t size)
 	if (r == 0)
 		r = read_uint(get, "duplicate_wait", HWIP_PROBE_MS, IP_DUPLICATE_WAIT_MAX,
 			&p.duplicate_wait_ms, why, size);
+	/* The service has held the address until now, so a second holder is unlikely. Clients wait meanwhile. */
+	if (r == 0 && p.duplicate_wait_ms == HWIP_PROBE_MS && value(get, "RGMANAGER_meta_relocated"))
+		p.duplicate_wait_ms = IP_RELOCATION_WAIT_MS;
 	if (r == 0)
 		r = read_uint(get, "link_grace", IP_LINK_GRACE_S, IP_LINK_GRACE_MAX, &p.link_grace_s, why, size);
 	if (r == 0 && p.only && strlen(p.only) >= IF_NAMESIZE)

@@ -9,6 +9,7 @@
 #define IP_LINK_GRACE_S 4u		/* Ethernet negotiates for up to 3 s */
 #define IP_LINK_GRACE_MAX 60u
 #define IP_DUPLICATE_WAIT_MAX 10000u	/* milliseconds */
+#define IP_RELOCATION_WAIT_MS 10u	/* replaces the default of duplicate_wait in a planned move */
 
 struct ip_params {
 	struct hwip_addr address;

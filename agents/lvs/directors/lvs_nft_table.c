@@ -139,8 +139,8 @@ static int ask(struct lvs_nft_table *t, int type, int flags, const char *counter
 	if (r >= 0)
 		r = nl_recvmsgs_default(t->queries);
 	nlmsg_free(m);
-	/* A part of the answer may be unread. */
-	if (r < 0)
+	/* After another error, a part of the answer may be unread. */
+	if (r < 0 && r != -NLE_OBJ_NOTFOUND)
 		close_queries(t);
 	return r >= 0 ? 0 : r == -NLE_OBJ_NOTFOUND ? -ENOENT
 						   : -EIO;

@@ -35,6 +35,8 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 		rg_copy_env(rg, s, i, call->standbys, &env);
 	else if (env.list)
 		rg_lineage_env(s, &env);
+	if (env.list && s->state == RG_STARTING && s->want == RG_W_RELOCATE && s->home)
+		rg_agent_env_add(&env, "meta_relocated", "1");
 	if (!env.list || env.nomem) {
 		rg_agent_env_done(&env);
 		rg->error = -ENOMEM;

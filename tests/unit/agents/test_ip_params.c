@@ -41,6 +41,20 @@ static void defaults(void **state)
 	assert_int_equal(p.address.prefix, HWIP_NO_PREFIX);
 }
 
+static void a_planned_move_shortens_only_the_default_wait(void **state)
+{
+	static const char *const usual[][2] = { { "address", "10.0.0.1" }, { "RGMANAGER_meta_relocated", "1" },
+		{ "duplicate_wait", "30" }, { NULL, NULL } };
+	static const char *const chosen[][2] = { { "address", "10.0.0.1" }, { "RGMANAGER_meta_relocated", "1" },
+		{ "duplicate_wait", "500" }, { NULL, NULL } };
+	struct ip_params p;
+
+	assert_int_equal(read_these(usual, &p, NULL, 0), 0);
+	assert_int_equal(p.duplicate_wait_ms, 10);
+	assert_int_equal(read_these(chosen, &p, NULL, 0), 0);
+	assert_int_equal(p.duplicate_wait_ms, 500);
+}
+
 static void all_given(void **state)
 {
 	static const char *const pairs[][2] = { { "address", "fd00::1/64" }, { "family", "inet6" },
@@ -103,6 +117,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(defaults),
+		cmocka_unit_test(a_planned_move_shortens_only_the_default_wait),
 		cmocka_unit_test(all_given),
 		cmocka_unit_test(nfs_rests_by_default),
 		cmocka_unit_test(refused),

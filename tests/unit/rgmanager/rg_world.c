@@ -187,6 +187,7 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 	snprintf(c->key, sizeof(c->key), "%s", env(r, "OCF_RESOURCE_INSTANCE"));
 	snprintf(c->level, sizeof(c->level), "%s", env(r, "OCF_CHECK_LEVEL"));
 	snprintf(c->others, sizeof(c->others), "%s", env(r, "OCF_RESKEY_RGMANAGER_meta_refcnt"));
+	w->relocated_starts += !strcmp(env(r, "OCF_RESKEY_RGMANAGER_meta_relocated"), "1");
 	clu_buf_printf(&w->log, "n%u %s %s%s%s\n", node, c->op, c->key, strcmp(c->level, "0") ? " depth " : "",
 		strcmp(c->level, "0") ? c->level : "");
 	/* Adversarial: a start counts from its first instant, whatever becomes of it. */

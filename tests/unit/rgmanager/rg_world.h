@@ -61,6 +61,7 @@ struct world {
 	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
 	uint64_t decisions_id;
 	struct { char service[RG_NAME_MAX]; struct clu_buf text; } defined[W_NODES + 1][W_DEFINED];	/* rgmanager.definitions */
+	unsigned relocated_starts;	/* agents that were told of a relocation */
 	int fail_code;			/* of the agents of w_fail(); 0 stands for 1 */
 	unsigned earlier_releases;	/* a bit for each node where one has run since the boot */
 	struct clu_buf document[W_NODES + 1];

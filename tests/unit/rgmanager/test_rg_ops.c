@@ -138,6 +138,21 @@ static void checks_have_their_own_intervals_and_depths(void **state)
 	w_free(w);
 }
 
+static void agents_are_told_only_of_the_move_of_a_running_service(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\""));
+
+	w_boot_all(w, 3);
+	w_op(w, 1, "stop", WEB, 0);
+	w_op(w, 1, "relocate", WEB, 2);
+	w_op(w, 1, "restart", WEB, 0);
+	w_expect(w, WEB, RG_STARTED, 2);
+	assert_int_equal(w->relocated_starts, 0);
+	w_op(w, 1, "relocate", WEB, 3);
+	assert_int_equal(w->relocated_starts, 3); /* the service, its address and its script */
+	w_free(w);
+}
+
 static void relocation(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"d\""));
@@ -585,6 +600,7 @@ int main(void)
 		cmocka_unit_test(check_failure_restarts_relocates_or_disables),
 		cmocka_unit_test(restart_threshold_relocates),
 		cmocka_unit_test(checks_have_their_own_intervals_and_depths),
+		cmocka_unit_test(agents_are_told_only_of_the_move_of_a_running_service),
 		cmocka_unit_test(relocation),
 		cmocka_unit_test(stop_disable_enable),
 		cmocka_unit_test(disable_ends_a_request_that_waits),

@@ -2,6 +2,8 @@
 /*
  * hawser-generator: systemd runs it at each boot and reload. It masks the links by which a boot would start the units and mounts
  * of services (boot_units.h). They are then as good as disabled, so an agent or an operator can still start them.
+ * Any other unit can pull a mount in, as by RequiresMountsFor=. So the mount units also get an assertion, which holds only while
+ * the service's disk is mounted. The agents call mount(8), which does not ask systemd.
  * Nothing below /etc changes: without Hawser, or without the service, the next boot starts them again.
  */
 #include "config.h"
@@ -30,6 +32,26 @@ static void make_link(const char *parent, const char *kind, const char *unit, co
 	if ((mkdir(folder, 0755) == 0 || errno == EEXIST) && (symlink(to, path) == 0 || errno == EEXIST))
 		return;
 	fprintf(stderr, "hawser-generator: %s cannot be made (%m), so the unit may start at boot: disable it\n", path);
+	failed = true;
+}
+
+/* A condition would let the units start that require the mount, and they would write to the folder below it. */
+static void guard(const struct boot_unit *unit)
+{
+	char path[PATH_MAX];
+	FILE *f;
+
+	snprintf(path, sizeof(path), "%s.d", unit->name);
+	(void)mkdir(path, 0755);
+	snprintf(path, sizeof(path), "%s.d/50-hawser-guard.conf", unit->name);
+	f = fopen(path, "ae");
+	if (f)
+		fprintf(f, "# Only Hawser mounts the disk of a service: see rgmanager(8).\n[Unit]\nAssertPathIsMountPoint=|%s\n",
+			strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
+	if (f && fclose(f) == 0)
+		return;
+	fprintf(stderr, "hawser-generator: %s cannot be written (%m), so the disk may be mounted twice: remove it from /etc/fstab\n",
+		path);
 	failed = true;
 }
 
@@ -88,8 +110,11 @@ int main(int argc, char **argv)
 		fprintf(stderr, "hawser-generator: %s cannot be read (%s), so units of services may start at boot: "
 				"run ccs_config_validate\n",
 			clu_path(CLU_PATH_CONF), strerror(-r));
-	for (size_t i = 0; i < units.n; i++)
-		hold(&units, units.names[i]);
-	free(units.names);
+	for (size_t i = 0; i < units.n; i++) {
+		hold(&units, units.list[i].name);
+		if (*units.list[i].guard)
+			guard(&units.list[i]);
+	}
+	free(units.list);
 	return failed || mkdir(BOOT_MARK, 0755) < 0 || (r < 0 && r != -ENOENT);
 }

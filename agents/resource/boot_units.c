@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <glob.h>
 #include <limits.h>
+#include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -127,21 +128,30 @@ bool boot_has_link(const char *parent, const char *kind, const char *unit, bool 
 bool boot_units_has(const struct boot_units *units, const char *name)
 {
 	for (size_t i = 0; i < units->n; i++)
-		if (!strcmp(units->names[i], name))
+		if (!strcmp(units->list[i].name, name))
 			return true;
 	return false;
 }
 
-static void add(struct boot_units *units, const char name[BOOT_NAME_MAX])
+bool boot_units_guard(const struct boot_units *units, const char *name)
 {
-	void *more = reallocarray(units->names, units->n + 1, BOOT_NAME_MAX);
+	for (size_t i = 0; i < units->n; i++)
+		if (*units->list[i].guard && !strcmp(units->list[i].name, name))
+			return true;
+	return false;
+}
+
+static void add(struct boot_units *units, const char name[BOOT_NAME_MAX], const char *guard)
+{
+	struct boot_unit *more = reallocarray(units->list, units->n + 1, sizeof(*more));
 
 	if (!more) {
 		units->error = -ENOMEM;
 		return;
 	}
-	units->names = more;
-	snprintf(units->names[units->n++], BOOT_NAME_MAX, "%s", name);
+	units->list = more;
+	snprintf(more[units->n].name, BOOT_NAME_MAX, "%s", name);
+	snprintf(more[units->n++].guard, BOOT_NAME_MAX, "%.255s", guard);
 }
 
 struct visit {
@@ -165,35 +175,61 @@ static void take_need(const void *ctx, const struct clu_need *need)
 
 	if (need->question != CLU_Q_BOOT_UNIT || !boot_unit_name(need->arguments, name))
 		return;
-	add(v->units, name);
+	add(v->units, name, "");
 	suffix = strrchr(name, '.') + 1;
 	for (unsigned i = 0, n = strcmp(suffix, "service") ? 0 : sizeof(triggers) / sizeof(triggers[0]); i < n; i++) {
 		memcpy(suffix, triggers[i], strlen(triggers[i]) + 1);
 		snprintf(target, sizeof(target), "%ss.target", triggers[i]);
 		if (boot_has_link(target, "wants", name, false))
-			add(v->units, name);
+			add(v->units, name, "");
 	}
 }
 
 /* A slip in cluster.conf must not keep the node from booting. */
+static bool add_mount(struct boot_units *units, const char *folder, const char *guard)
+{
+	static const char *const vital[] = { "usr.mount", "etc.mount", "boot.mount", "boot-efi.mount", "tmp.mount", "var.mount",
+		"var-lib.mount", "var-log.mount", NULL };
+	char name[BOOT_NAME_MAX];
+
+	if (!boot_mount_unit(folder, ".mount", name) || is_one_of(name, vital))
+		return false;
+	add(units, name, guard);
+	if (boot_mount_unit(folder, ".automount", name))
+		add(units, name, guard);
+	return true;
+}
+
+/* fstab may have the disk on another folder. It may also have mounts in or from the disk, and a boot fails if those do. */
+static void add_fstab_lines(struct boot_units *units, const char *device, const char *folder)
+{
+	FILE *f = setmntent("/etc/fstab", "re");
+
+	for (const struct mntent *e; f && (e = getmntent(f));)
+		if (!strcmp(e->mnt_fsname, device) || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
+			mount_path_below(e->mnt_dir, folder))
+			(void)add_mount(units, e->mnt_dir, folder);
+	if (f)
+		endmntent(f);
+}
+
 static bool add_resource(void *units, const struct rg_resource *r)
 {
-	static const char *const vital[] = { "usr.mount", "etc.mount", "boot.mount", "tmp.mount", "var.mount", "var-lib.mount",
-		"var-log.mount", NULL };
 	const char *folder = clu_res_is_exclusive(&r->res) ? clu_res_value(&r->res, CLU_RES_MOUNTPOINT) : NULL;
 	struct visit v = { units, &r->res };
 	struct clu_needs needs = { r->res.type, !strcmp(clu_node_name(r->res.def), CLU_RES_OCF), .attr = attr_of,
 		.take = take_need, .ctx = &v };
-	char name[BOOT_NAME_MAX];
+	char path[PATH_MAX];
 
 	clu_res_needs(&needs);
 	if (needs.error)
 		v.units->error = needs.error;
-	if (!folder || !boot_mount_unit(folder, ".mount", name) || is_one_of(name, vital))
+	if (!folder)
 		return false;
-	add(units, name);
-	if (boot_mount_unit(folder, ".automount", name))
-		add(units, name);
+	snprintf(path, sizeof(path), "%s", folder);
+	mount_path_tidy(path);
+	if (add_mount(units, path, path))
+		add_fstab_lines(units, clu_res_value(&r->res, CLU_RES_SUBJECT), path);
 	return false;
 }
 

@@ -9,16 +9,22 @@
 #define BOOT_NAME_MAX 272
 #define BOOT_MARK "hawser-generator.ran" /* in the generators' early folder, if Hawser is enabled */
 
+struct boot_unit {
+	char name[BOOT_NAME_MAX];
+	char guard[BOOT_NAME_MAX]; /* the unit may start only while a service's disk is mounted on this folder; "": always */
+};
+
 struct boot_units {
-	char (*names)[BOOT_NAME_MAX];
+	struct boot_unit *list;
 	size_t n;
 	int error;
 };
 
 extern const char *const boot_targets[]; /* that every boot reaches; ends with NULL. A site's own target may be a resource */
 
-int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees `names` */
+int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees `list` */
 bool boot_units_has(const struct boot_units *units, const char *name);
+bool boot_units_guard(const struct boot_units *units, const char *name);
 
 /* With its suffix, and not an alias. false: the text names no unit. */
 bool boot_unit_name(const char *written, char ret[BOOT_NAME_MAX]);

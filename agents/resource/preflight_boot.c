@@ -86,7 +86,7 @@ static bool is_boot_target(const char *name)
 }
 
 /* cluster.conf may be newer than the generator's last run. */
-static bool is_held(const char *name)
+static const struct boot_units *held_units(void)
 {
 	static struct boot_units held;
 	static bool tried;
@@ -94,7 +94,12 @@ static bool is_held(const char *name)
 	if (!tried && (access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 || boot_units_read(&held) < 0))
 		held.n = 0;
 	tried = true;
-	return boot_units_has(&held, name);
+	return &held;
+}
+
+static bool is_held(const char *name)
+{
+	return boot_units_has(held_units(), name);
 }
 
 static bool will_be_masked(const char *parent, const char *name)
@@ -157,7 +162,7 @@ static bool mounts_at_boot(void *detail, const char *folder, bool automatic)
 
 	if (!boot_mount_unit(folder, ".mount", name))
 		return automatic;
-	return (automatic && !is_held(name)) || is_pulled_in(name, detail);
+	return !boot_units_guard(held_units(), name) && ((automatic && !is_held(name)) || is_pulled_in(name, detail));
 }
 
 enum clu_answer preflight_boot_mount(const char *device, char detail[CLU_PREFLIGHT_DETAIL_MAX])

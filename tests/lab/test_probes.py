@@ -56,11 +56,14 @@ def test_nothing_of_a_service_starts_at_boot(cluster):
     for node in (n1, n2):
         sh(node, "rm -rf /etc/postgresql/*")
         lab_postgres.create(node)
-        node.write("/etc/fstab", "/var/disk /var/my-data ext4 defaults 0 2\n")
+        node.write("/etc/fstab", "/var/disk /var/my-data ext4 defaults 0 2\n/var/disk /mnt ext4 noauto 0 0\n"
+                                 "/var/my-data/www /srv none bind 0 0\n")
+        for name, folder in (("backup", "/var/my-data"), ("scan", "/mnt")):
+            node.write(UNITS + name + ".service", "[Unit]\nRequiresMountsFor=%s\n" % folder + SLEEPER)
         node.write(UNITS + "shop.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
         node.write(UNITS + "shop.socket", "[Socket]\nListenStream=/run/shop\n[Install]\nWantedBy=sockets.target\n")
         node.write(UNITS + "own.service", SLEEPER)
-        sh(node, "systemctl enable nginx postgresql shop shop.socket own")
+        sh(node, "systemctl enable nginx postgresql shop shop.socket own backup scan")
     done = put(n1, DISK + IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/>'
                '<systemd name="shop" unit="shop"/>' % lab_postgres.CONFIG)
     assert done.code == 0, done
@@ -69,13 +72,15 @@ def test_nothing_of_a_service_starts_at_boot(cluster):
     sh(n2, "systemctl --no-block reboot")
     wait_for(lambda: n2.boots() > boots and n2.is_up() and is_active(n2, "hawser.target"), "the reboot", timeout=150)
     assert is_active(n2, "own")
-    assert sh(n2, "systemctl show --value -p InactiveExitTimestampMonotonic nginx shop shop.socket /var/my-data " +
-              database).split() == ["0"] * 5
+    assert sh(n2, "systemctl show --value -p InactiveExitTimestampMonotonic nginx shop shop.socket /var/my-data "
+                  "/mnt /srv backup scan " + database).split() == ["0"] * 9
     wait_for(lambda: n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90).code == 0, "the move", timeout=120)
     assert is_active(n2, "shop.socket") and not is_mounted(n1, "/var/my-data")
+    sh(n2, "systemctl start backup; systemctl stop backup")
 
-    n1.write(UNITS + "backup.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
-    sh(n1, "systemctl enable backup")
+    sh(n1, "ln -s disk /var/alias; echo /var/alias /media ext4 noauto 0 0 >/etc/fstab")
+    n1.write(UNITS + "backup.service", "[Unit]\nRequiresMountsFor=/media\n" + SLEEPER)
+    sh(n1, "systemctl daemon-reload")
     assert "/var/disk is mounted at each boot, since backup.service is enabled" in problems(n2)
     sh(n1, ": >/etc/fstab; systemctl daemon-reload")
     assert "at each boot" not in problems(n2)

@@ -64,6 +64,8 @@ uint64_t ccsd_number(const struct clu_node *n, const char *attr, uint64_t def);
 void ccsd_refs_nodes(struct ccsd_refs *r);	/* clusternodes, clusternode, altname */
 void ccsd_refs_fence(struct ccsd_refs *r);	/* fencedevices, fence, unfence */
 void ccsd_refs_related(struct ccsd_refs *r, const struct clu_node *n);	/* depend=, with= and apart= of a service */
+/* Is `other` the service n, or does n name it in with= or depend=, directly or through others? */
+bool ccsd_service_needs(const struct ccsd_refs *r, const struct clu_node *n, const struct clu_node *other);
 void ccsd_refs_plans(struct ccsd_refs *r);	/* what the methods would do; part of the above */
 void ccsd_refs_risks(struct ccsd_refs *r);	/* safeguards that are switched off; part of ccsd_refs_fence() */
 void ccsd_refs_cman(struct ccsd_refs *r);	/* what corosync will not take, or takes in another way */
@@ -84,6 +86,7 @@ const struct ccsd_elem *ccsd_resource_grammar(const struct ccsd_refs *r, const s
 const struct clu_node *ccsd_service_of(const struct ccsd_refs *r, const struct clu_node *n);
 bool ccsd_is_resource(const struct ccsd_refs *r, const struct clu_node *n);	/* no part of one, as <action> is */
 void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n);	/* with all below it */
+void ccsd_refs_data(struct ccsd_refs *r);	/* where the databases of all services keep theirs */
 
 /* ccsd_refs_params.c. def: the <fencedevice> of that <device>. */
 void ccsd_refs_resource_params(struct ccsd_refs *r, const struct clu_node *n, const struct clu_res *res);

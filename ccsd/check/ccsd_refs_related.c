@@ -75,6 +75,17 @@ static void add_reached(const struct ccsd_refs *r, const char *attr, const char 
 		add_named(r, set->list[i], attr, mode, set);
 }
 
+bool ccsd_service_needs(const struct ccsd_refs *r, const struct clu_node *n, const struct clu_node *other)
+{
+	struct services needed = { .list = { n }, .n = 1 };
+
+	for (unsigned i = 0; i < needed.n; i++) {
+		add_named(r, needed.list[i], "with", NULL, &needed);
+		add_named(r, needed.list[i], "depend", NULL, &needed);
+	}
+	return has(&needed, other);
+}
+
 static const char *nearest_service(const struct ccsd_refs *r, const char *name)
 {
 	struct ccsd_near near = CCSD_NEAR_INIT;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The resources of a service by what they are (clu_resource.h): a disk or an address belongs to one service, in any spelling. */
+#include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "ccsd_refs_priv.h"
 #include "clu_instances.h"
@@ -154,4 +156,76 @@ void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n)
 	for (const struct clu_node *c = clu_node_child(n, NULL); c; c = clu_node_next(c, NULL))
 		if (ccsd_is_resource(r, c))
 			ccsd_refs_resources(r, c);
+}
+
+/* ---- data folders ---- */
+
+struct place {
+	const struct clu_node *n, *service;
+	struct clu_res res;
+};
+
+struct places {
+	struct place *list;
+	unsigned n;
+};
+
+static void collect(struct ccsd_refs *r, const struct clu_node *n, struct places *disks, struct places *databases)
+{
+	const struct clu_res res = ccsd_resource(r, n);
+	bool is_disk = clu_res_value(&res, CLU_RES_MOUNTPOINT) && clu_res_is_exclusive(&res);
+	struct places *to = is_disk ? disks : databases;
+
+	if (is_disk || res.type->data) {
+		struct place *more = reallocarray(to->list, to->n + 1, sizeof(*more));
+
+		if (!more) {
+			r->f->error = -ENOMEM;
+			return;
+		}
+		to->list = more;
+		more[to->n++] = (struct place){ n, ccsd_service_of(r, n), res };
+	}
+	for (const struct clu_node *c = clu_node_child(n, NULL); c; c = clu_node_next(c, NULL))
+		if (ccsd_is_resource(r, c))
+			collect(r, c, disks, databases);
+}
+
+/* On the disk's node it would take over the other service's server. On any other it would write below the mount point. */
+static void check_data(struct ccsd_refs *r, const struct place *db, const struct places *disks)
+{
+	const struct place *foreign = NULL, *end = disks->list + disks->n;
+	bool has_disk = false;
+
+	for (const struct place *d = disks->list; d < end; d++) {
+		if (d->service == db->service && clu_res_keeps_data_on(&db->res, &d->res, true))
+			return;
+		has_disk = has_disk || d->service == db->service;
+	}
+	for (const struct place *d = disks->list; d < end; d++) {
+		if (!clu_res_keeps_data_on(&db->res, &d->res, !has_disk))
+			continue;
+		if (ccsd_service_needs(r, db->service, d->service))
+			return;
+		foreign = d;
+	}
+	if (foreign)
+		ccsd_found(r->f, r->refuse, "foreign-data", db->n, NULL,
+			"<%.60s> keeps its data below %.80s, on the disk of service \"%.80s\" (line %d), and would run without that "
+			"disk or stop a server on it; move it into that service, or set %s= to a server with other data",
+			clu_node_name(db->n), clu_res_value(&foreign->res, CLU_RES_MOUNTPOINT),
+			ccsd_text(foreign->service, "name"), clu_node_line(foreign->n), db->res.type->attrs[CLU_RES_SUBJECT]);
+}
+
+void ccsd_refs_data(struct ccsd_refs *r)
+{
+	struct places disks = { 0 }, databases = { 0 };
+
+	for (const struct clu_node *n = clu_node_child(r->rm, NULL); n; n = clu_node_next(n, NULL))
+		if (clu_res_element_has(clu_node_name(n), CLU_RES_TOP))
+			collect(r, n, &disks, &databases);
+	for (unsigned i = 0; i < databases.n && disks.n; i++)
+		check_data(r, &databases.list[i], &disks);
+	free(disks.list);
+	free(databases.list);
 }

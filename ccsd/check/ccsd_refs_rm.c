@@ -440,6 +440,8 @@ void ccsd_refs_rm(struct ccsd_refs *r)
 			check_resource(r, n, ccsd_elem_child(rm, clu_node_name(n)), false);
 			ccsd_refs_resources(r, n);
 		}
+	if (n_expanded <= CLU_MAX_SERVICES)
+		ccsd_refs_data(r);
 	check_unused(r, any);
 	check_unused_domains(r);
 	check_events(r);

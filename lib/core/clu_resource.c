@@ -15,6 +15,7 @@
 #define SHARED_FSTYPES INSTANCE_FSTYPES " gpfs cvfs vxfs acfs smbfs smb3 efs aznfs 9p virtiofs tmpfs rozofs overlay overlayfs none"
 #define NO_VOLUME_GROUPS "block cciss disk drbd etherd gnbd mapper md mpath rbd shm zvol" /* folders in /dev */
 #define MAPPER "/dev/mapper/"
+#define VERSION_CHARS "0123456789."
 
 static bool has_word(const char *list, const char *separator, const char *word, size_t word_len)
 {
@@ -358,6 +359,43 @@ bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base)
 		if (path && *path == '/' && (folder ? is_within(path, folder) : is_device_of(path, base)))
 			return true;
 	}
+	return false;
+}
+
+/* pattern: up to a blank. */
+static bool is_usual_within(const char *pattern, const char *folder)
+{
+	char outer[PATH_MAX];
+	const char *c = outer;
+
+	tidy_path(folder, outer);
+	for (; *c && *pattern != ' '; pattern++)
+		if (*pattern == '*' && strspn(c, VERSION_CHARS))
+			c += strspn(c, VERSION_CHARS);
+		else if (*pattern != *c++)
+			return false;
+	return !*c && (!*pattern || *pattern == ' ' || *pattern == '/');
+}
+
+bool clu_res_keeps_data_on(const struct clu_res *r, const struct clu_res *base, bool by_layout)
+{
+	const char *folder = clu_res_value(base, CLU_RES_MOUNTPOINT), *file = clu_res_value(r, CLU_RES_SUBJECT);
+	const char *options = clu_res_value(r, CLU_RES_LISTEN_OPTIONS), *cluster = file ? after(file, "/etc/postgresql/") : NULL;
+	char path[PATH_MAX];
+
+	if (!r->type->data || !folder)
+		return false;
+	if (clu_res_stands_on(r, base))
+		return true;
+	if (cluster && by_layout) {
+		snprintf(path, sizeof(path), "/var/lib/postgresql/%s", cluster);
+		return is_within(path, folder);
+	}
+	if (file || clu_res_value(r, CLU_RES_PATH) || (options && strstr(options, "-D")))
+		return false;
+	for (const char *usual = r->type->data; usual; usual = strchr(usual, ' ') ? strchr(usual, ' ') + 1 : NULL)
+		if (is_usual_within(usual, folder))
+			return true;
 	return false;
 }
 

@@ -68,6 +68,7 @@ struct clu_res_type {
 	const char *space; /* the prefix of its identity; NULL: it has none */
 	const char *attrs[CLU_RES_NFIELDS];
 	const char *subject; /* where the element names none */
+	const char *data; /* a database's folders in the packages, with blanks between; "*" is a version */
 	const char *live; /* attributes that no running resource depends on, with blanks between */
 };
 
@@ -134,6 +135,11 @@ bool clu_res_runs_unpromoted(const struct clu_res *r);
 
 /* Does the document show that r needs base: its device is a volume of base, or one of its paths is on base's mount? */
 bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base);
+/*
+ * Is r a database whose data folder lies on base's mount? One that names no file has the folder of its package.
+ * by_layout: so has one whose configuration lies where Debian puts it, although that file may name another folder.
+ */
+bool clu_res_keeps_data_on(const struct clu_res *r, const struct clu_res *base, bool by_layout);
 /* The attribute concerns only stops, checks or the next start, so a change needs no restart. */
 bool clu_res_is_live(const struct clu_res_type *type, const char *attr);
 

@@ -24,9 +24,12 @@
 #define SERVER NEEDS("config_file"), .live = "startup_wait shutdown_wait status_url"
 /* The configuration file names the data folder. Without one, a server has the distribution's. */
 #define DATA(prefix, attr) IS(prefix, attr), .subject = "default"
-#define MYSQL DATA("mysql", "config_file"), SERVER, .attrs[CLU_RES_LISTEN] = "listen_address"
-#define POSTGRES DATA("postgresql", "config_file"), SERVER, .attrs[CLU_RES_LISTEN_OPTIONS] = "postmaster_options"
-#define OCF_MYSQL DATA("mysql", "config"), NEEDS("datadir"), .live = "test_table test_user test_passwd"
+#define MYSQL_DATA(attr) DATA("mysql", attr), .data = "/var/lib/mysql"
+#define POSTGRES_DATA(attr) DATA("postgresql", attr), .data = "/var/lib/pgsql/data /var/lib/postgresql/*/main"
+#define LDAP_DATA(attr) DATA("openldap", attr), .data = "/var/lib/ldap"
+#define MYSQL MYSQL_DATA("config_file"), SERVER, .attrs[CLU_RES_LISTEN] = "listen_address"
+#define POSTGRES POSTGRES_DATA("config_file"), SERVER, .attrs[CLU_RES_LISTEN_OPTIONS] = "postmaster_options"
+#define OCF_MYSQL MYSQL_DATA("config"), NEEDS("datadir"), .live = "test_table test_user test_passwd"
 
 static const struct clu_res_type elements[] = {
 	{ "service", CLU_RES_SERVICE, .traits = CLU_RES_TOP },
@@ -52,7 +55,7 @@ static const struct clu_res_type elements[] = {
 	{ "apache", CLU_RES_SERVER, DAEMON, NAMED("apache"), SERVER },
 	{ "nginx", CLU_RES_SERVER, DAEMON | NEW, NAMED("nginx"), SERVER },
 	{ "named", CLU_RES_SERVER, DAEMON, NAMED("named"), SERVER },
-	{ "openldap", CLU_RES_SERVER, DAEMON, DATA("openldap", "config_file"), SERVER },
+	{ "openldap", CLU_RES_SERVER, DAEMON, LDAP_DATA("config_file"), SERVER },
 	{ "samba", CLU_RES_SERVER, DAEMON, NAMED("samba"), SERVER },
 	{ "smb", CLU_RES_SERVER, DAEMON, NAMED("smb") },
 	{ "tomcat", CLU_RES_SERVER, DAEMON | NEW, NAMED("tomcat"), SERVER },
@@ -107,12 +110,12 @@ static const struct clu_res_type ocf_agents[] = {
 	{ "nginx", CLU_RES_SERVER, CLU_RES_BINDS | CLU_RES_REFUSES_DEFAULTS, NAMED(CLU_RES_OCF), NEEDS("configfile"),
 		.live = "status10url status10regex testclient test20url test20regex test20conffile test20name external_monitor30_cmd" },
 	{ "named", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF), .live = "monitor_request monitor_response monitor_ip" },
-	{ "slapd", CLU_RES_SERVER, CLU_RES_BINDS, DATA("openldap", "config"),
+	{ "slapd", CLU_RES_SERVER, CLU_RES_BINDS, LDAP_DATA("config"),
 		.live = "watch_suffix ignore_suffix bind_dn password stop_escalate" },
 	{ "tomcat", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF), .live = "statusurl max_stop_time" },
 	{ "mysql", CLU_RES_SERVER, CLU_RES_BINDS, OCF_MYSQL },
 	{ "mariadb", CLU_RES_SERVER, CLU_RES_BINDS, OCF_MYSQL },
-	{ "pgsql", CLU_RES_SERVER, CLU_RES_BINDS, DATA("postgresql", "pgdata"), NEEDS("pgdata"),
+	{ "pgsql", CLU_RES_SERVER, CLU_RES_BINDS, POSTGRES_DATA("pgdata"), NEEDS("pgdata"),
 		.live = "monitor_user monitor_password monitor_sql pgdb stop_escalate" },
 	{ "oracle", CLU_RES_SERVER, 0, IS("oracle", "sid"), .live = "shutdown_method ipcrm" },
 	{ "oralsnr", CLU_RES_SERVER, CLU_RES_BINDS, NAMED(CLU_RES_OCF) },

@@ -64,7 +64,7 @@ int ccs_arbiter_certify(const xmlNode *root, const char *only)
 	fputs(clu_buf_text(&said), stderr);
 	clu_buf_free(&said);
 	if (r < 0)
-		(void)ccs_fail("%s has not finished: %s", program, strerror(-r));
+		(void)ccs_fail("%s has not finished: %s", program, clu_capture_why(r));
 	return r ? ccs_fail("the arbiter is not set up, and cluster.conf is unchanged; remove the cause and repeat") : 0;
 }
 

@@ -96,7 +96,7 @@ static int run_tool(const char *const *argv, struct clu_buf *out, struct clu_buf
 		words[i] = argv[i];
 	code = clu_capture(words, TOOL_S, out, why);
 	if (why && !why->len && code < 0)
-		clu_buf_printf(why, "%s gave no answer: %s", argv[0], strerror(-code));
+		clu_buf_printf(why, "%s gave no answer: %s", argv[0], clu_capture_why(code));
 	else if (why && !why->len)
 		clu_buf_printf(why, "%s ended with code %d and no status", argv[0], code);
 	return code;

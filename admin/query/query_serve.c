@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -80,11 +81,23 @@ static void start(struct job *j)
 	reply(j->query, NULL);
 }
 
-static void finish(struct job *j)
+static json_t *failure_of_worker(int status)
+{
+	char why[128];
+
+	if (!WIFSIGNALED(status))
+		return failure("Its worker has failed.");
+	if (WTERMSIG(status) == SIGALRM)
+		return failure("Its worker has run out of time.");
+	snprintf(why, sizeof(why), "Its worker was ended by signal %d (%s).", WTERMSIG(status), strsignal(WTERMSIG(status)));
+	return failure(why);
+}
+
+static void finish(struct job *j, int status)
 {
 	json_t *result = lseek(j->result_fd, 0, SEEK_SET) ? NULL : json_loadfd(j->result_fd, 0, NULL);
 
-	reply(j->query, result ?: failure("Its worker has failed, or has not ended in time."));
+	reply(j->query, result ?: failure_of_worker(status));
 	close(j->result_fd);
 	drop(j);
 }
@@ -95,10 +108,12 @@ static bool tend_jobs(void)
 	bool busy = false;
 
 	for (struct job *j = jobs; j < jobs + MAX_JOBS; j++) {
+		int status = 0;
+
 		if (j->query && !j->pid)
 			start(j);
-		if (j->query && (j->pid < 0 || waitpid(j->pid, NULL, WNOHANG)))
-			finish(j);
+		if (j->query && (j->pid < 0 || waitpid(j->pid, &status, WNOHANG)))
+			finish(j, status);
 		busy |= j->query != NULL;
 	}
 	return busy;

@@ -148,7 +148,7 @@ struct task_output task_run(unsigned deadline_s, const char *input, const char *
 		clu_buf_append(&words, word + 1, sizeof(*word));
 	code = words.error ?: clu_capture_with_input((const char *const *)words.data, in, deadline_s, &out, &said);
 	if (code < 0)
-		clu_buf_printf(&said, "%s has not finished: %s", argv[0], strerror(-code));
+		clu_buf_printf(&said, "%s has not finished: %s", argv[0], clu_capture_why(code));
 	else if (code && !said.len)
 		clu_buf_printf(&said, "%s ended with code %d", argv[0], code);
 	return (struct task_output){ code, out.data ?: task_format("%s", ""), said.data ?: task_format("%s", "") };

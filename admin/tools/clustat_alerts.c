@@ -23,7 +23,7 @@ static bool deliver(const struct clu_node *to, const struct alert *alert)
 	if (!r)
 		r = clu_capture_with_input(c.argv, (struct clu_capture_input[2]){ { c.input.data, c.input.len }, { "", 0 } },
 			ALERT_LIMIT_S, NULL, &said);
-	why = r < 0 ? strerror(-r) : clu_buf_text(&said);
+	why = r < 0 ? clu_capture_why(r) : clu_buf_text(&said);
 	if (r)
 		printf("%s: failed: %.*s\n", alert_recipient_name(to), (int)strcspn(why, "\n"), why);
 	else

@@ -32,10 +32,8 @@ static void explain(const char *path, int code, const char *errors, struct clu_b
 {
 	if (code == -ETIMEDOUT)
 		clu_buf_printf(ret, "%s did not end within %u s", path, LIMIT_S);
-	else if (code == -EINTR)
-		clu_buf_printf(ret, "%s was ended by a signal", path);
 	else if (code < 0)
-		clu_buf_printf(ret, "the result of %s cannot be had: %s", path, strerror(-code));
+		clu_buf_printf(ret, "%s has not finished: %s", path, clu_capture_why(code));
 	else if (code && *errors)
 		clu_buf_append(ret, errors, strcspn(errors, "\n"));
 	else

@@ -40,7 +40,7 @@ static bool run(const char *const *argv, const char *success)
 	if (!ok)
 		fputs(clu_buf_text(&said), stderr);
 	if (r < 0)
-		fprintf(stderr, "dlm_tool: %s: %s\n", argv[0], strerror(-r));
+		fprintf(stderr, "dlm_tool: %s: %s\n", argv[0], clu_capture_why(r));
 	clu_buf_free(&said);
 	return ok;
 }

@@ -138,7 +138,7 @@ static int run_receiver(const struct gnbd_state *s, bool adopt)
 		gnbd_errors ? gnbd_errors : &said);
 	fputs(clu_buf_text(&said), stderr);
 	if (r < 0 || r == 127)
-		gnbd_error("%s has not started: %s", program, r < 0 ? strerror(-r) : "install hawser again");
+		gnbd_error("%s has not started: %s", program, r < 0 ? clu_capture_why(r) : "install hawser again");
 	clu_buf_free(&text);
 	clu_buf_free(&said);
 	return r != 0;

@@ -15,6 +15,8 @@
 #define MAX_OUTPUT (16u << 20)
 #define MAX_FILES 4 /* input, output, errors, the second input */
 
+static _Thread_local int last_signal;
+
 /* Its descriptor is above those that the child gets. */
 static int memory_file(const struct clu_capture_input *content)
 {
@@ -60,7 +62,22 @@ static int run(const char *const *argv, unsigned deadline_s, const int *files, i
 		return -errno;
 	if (WIFEXITED(status))
 		return WEXITSTATUS(status);
-	return WTERMSIG(status) == SIGALRM ? -ETIMEDOUT : -EINTR;
+	last_signal = WTERMSIG(status);
+	return last_signal == SIGALRM ? -ETIMEDOUT : -EINTR;
+}
+
+const char *clu_capture_why(int code)
+{
+	static _Thread_local char text[96];
+
+	if (code == -ETIMEDOUT)
+		return "it has run out of time";
+	if (code == -EFBIG)
+		return "its output is too long";
+	if (code != -EINTR)
+		return strerror(-code);
+	snprintf(text, sizeof(text), "it was ended by signal %d (%s)", last_signal, strsignal(last_signal));
+	return text;
 }
 
 static int read_back(int fd, struct clu_buf *ret)

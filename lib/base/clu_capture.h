@@ -12,6 +12,9 @@
  */
 int clu_capture(const char *const *argv, unsigned deadline_s, struct clu_buf *out, struct clu_buf *err);
 
+/* For people: why the last call of this thread has returned that negative code. */
+const char *clu_capture_why(int code);
+
 struct clu_capture_input {
 	const void *data;
 	size_t len;

@@ -34,11 +34,19 @@ static void output_that_is_cut_is_an_error(void **state)
 	clu_buf_free(&out);
 }
 
+static void a_crash_and_a_timeout_are_told_apart(void **state)
+{
+	assert_string_equal(clu_capture_why(clu_capture(SHELL("kill -KILL $$"), 60, NULL, NULL)),
+		"it was ended by signal 9 (Killed)");
+	assert_string_equal(clu_capture_why(clu_capture(SHELL("kill -ALRM $$"), 60, NULL, NULL)), "it has run out of time");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(both_inputs_reach_the_program),
 		cmocka_unit_test(output_that_is_cut_is_an_error),
+		cmocka_unit_test(a_crash_and_a_timeout_are_told_apart),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

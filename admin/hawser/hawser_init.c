@@ -29,6 +29,7 @@ struct setup {
 	struct hawser_cluster cluster; /* empty for a new one */
 	json_t *machines; /* the new ones; this machine has no code */
 	json_t *nodes; /* the names of the members and the machines */
+	json_t *unfenced; /* the names of those whose fence device has failed its test */
 	const char *xml;
 	const xmlNode *root;
 };
@@ -151,6 +152,7 @@ static bool test_fencing(const struct setup *s, const char *victim)
 		result = ask(s, tester, "fence", test);
 		if (task_failure(result)) {
 			hawser_fail("%s could not be fenced\n  %s", victim, task_failure(result));
+			task_push(s->unfenced, victim);
 			return false;
 		}
 		printf("Fencing of %s: %s\n", victim, task_string(result, "note"));
@@ -221,6 +223,27 @@ static bool write_files(const struct setup *s, const char *self)
 	return hawser_accept(ask(s, self, "create", json_pack("{s:s}", "xml", s->xml))) && send_files(s, s->xml, strlen(s->xml));
 }
 
+/* All up to the start. */
+static bool prepare(struct setup *s, json_t *request, const char *self)
+{
+	const char *question = task_format("Make the cluster %s of %s?", s->args->operands[0], task_join(s->nodes, ", "));
+	bool agreed = false;
+
+	do {
+		s->unfenced = json_array();
+		if (!describe(s, request))
+			return false;
+		if (!is_valid(s->xml))
+			continue;
+		if (!agreed && !(agreed = hawser_confirm(s->args, question)))
+			return false;
+		if (write_files(s, self) && check_all(s))
+			return true;
+	} while (hawser_revise(s->machines, s->unfenced));
+	hawser_fail(AGAIN);
+	return false;
+}
+
 static enum hawser_exit init(const struct hawser_args *a)
 {
 	const char *self = *task_string(a->options, "node") ? task_string(a->options, "node") : task_hostname();
@@ -231,11 +254,8 @@ static enum hawser_exit init(const struct hawser_args *a)
 	if (!request || !s.machines)
 		return hawser_fail("the names must be UTF-8 text");
 	if (!check_names(&s) || !hawser_read_codes(s.machines, CLU_MAX_NODES - 1, "hawser join") || !check_names(&s) ||
-		!describe(&s, request) || !is_valid(s.xml) ||
-		!hawser_confirm(a, task_format("Make the cluster %s of %s?", a->operands[0], task_join(s.nodes, ", "))))
+		!prepare(&s, request, self))
 		return HAWSER_FAILED;
-	if (!write_files(&s, self) || !check_all(&s))
-		return hawser_fail(AGAIN);
 	if ((code = start(&s)))
 		return code;
 	if (task_first(s.root, "qdevice") && ccs_arbiter_await_votes())
@@ -317,7 +337,7 @@ static bool release_servers(const struct hawser_cluster *c, const char *node)
 
 static enum hawser_exit add_node(const struct hawser_args *a)
 {
-	struct setup s = { a, .machines = json_array() };
+	struct setup s = { a, .machines = json_array(), .unfenced = json_array() };
 	enum hawser_exit code;
 	const char *node;
 

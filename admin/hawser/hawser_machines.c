@@ -111,14 +111,18 @@ static bool take_options(const json_t *options, json_t *machines, const char *de
 	return true;
 }
 
-static const char *ask_fencing(const char *xml, const char *node)
+/* The answers stay with the machine, so a further try asks nothing twice. */
+static const char *ask_fencing(const char *xml, json_t *machine)
 {
+	const char *node = task_string(machine, "name");
 	const json_t *result;
 
-	fprintf(stderr, "\n== The fence device of %s ==\n", node);
-	result = hawser_interview(json_pack("{s:s, s:{s:s}, s:s, s:{s:{s:o}}}", "task", "fencing", "answers", "node", node,
-					  "xml", xml,
-					  "inventory", "fence-agents", node,
+	if (!json_object_get(machine, "answers")) {
+		fprintf(stderr, "\n== The fence device of %s ==\n", node);
+		json_object_set_new(machine, "answers", json_pack("{s:s}", "node", node));
+	}
+	result = hawser_interview(json_pack("{s:s, s:O, s:s, s:{s:{s:o}}}", "task", "fencing", "answers",
+					  json_object_get(machine, "answers"), "xml", xml, "inventory", "fence-agents", node,
 					  query_inventory(json_pack("{s:s}", "kind", "fence-agents"))),
 		true);
 	return result ? task_string(json_object_get(result, "plan"), "xml") : NULL;
@@ -147,8 +151,40 @@ const char *hawser_describe(const struct hawser_args *a, json_t *request)
 		hawser_fail("a failover needs a fence device for each node; give --fence, or --no-fencing: see --help");
 		return NULL;
 	}
-	fputs("\nEach node needs a fence device. To go without, press Ctrl-C, and add --no-fencing.\n", stderr);
-	FOR_EACH(machine, machines)
-		xml = xml ? ask_fencing(xml, task_string(machine, "name")) : NULL;
+	if (!json_object_get(json_array_get(machines, 0), "asked"))
+		fputs("\nEach node needs a fence device. To go without, press Ctrl-C, and add --no-fencing.\n", stderr);
+	FOR_EACH(machine, machines) {
+		json_object_set_new(machine, "asked", json_true());
+		xml = xml ? ask_fencing(xml, machine) : NULL;
+	}
 	return xml;
+}
+
+static bool are_machines(const json_t *machines, const json_t *names)
+{
+	FOR_EACH(name, names)
+		if (!task_with(machines, "name", json_string_value(name))) {
+			hawser_fail("\"%s\" is none of the new nodes", json_string_value(name));
+			return false;
+		}
+	return true;
+}
+
+bool hawser_revise(json_t *machines, const json_t *failed)
+{
+	const char *prompt = task_format("Ask again for the fence device of which nodes? Give their names, or none. [%s] >",
+		json_array_size(failed) ? task_join(failed, " ") : "none");
+	const json_t *names;
+
+	if (!json_object_get(json_array_get(machines, 0), "asked") ||
+		!task_matches(hawser_ask("\nTry again? Your answers are kept. [y/N]", false), "^[yY]"))
+		return false;
+	do {
+		const char *answer = hawser_ask(prompt, false);
+
+		names = !*answer ? failed : task_split(strcmp(answer, "none") ? answer : "", " ,");
+	} while (!are_machines(machines, names));
+	FOR_EACH(name, names)
+		json_object_del(task_with(machines, "name", json_string_value(name)), "answers");
+	return true;
 }

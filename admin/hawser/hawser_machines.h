@@ -25,5 +25,10 @@
 bool hawser_read_codes(json_t *machines, size_t most, const char *source);
 /* The draft of a request of setup_describe(), with fence methods from the options or the terminal. NULL: there is none. */
 const char *hawser_describe(const struct hawser_args *a, json_t *request);
+/*
+ * After a failure, offers a further try if the fence devices were typed in. The next hawser_describe() then asks only for
+ * those that the user names. failed: the names to suggest.
+ */
+bool hawser_revise(json_t *machines, const json_t *failed);
 
 #endif

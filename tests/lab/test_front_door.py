@@ -75,11 +75,17 @@ def test_no_node_starts_with_a_fence_device_that_fails(lab):
 def test_two_commands_make_a_fenced_pair(lab):
     n1, n2 = lab.nodes[:2]
     code = code_of(n2)
-    devices = [step for name in ("n1", "n2") for step in (
-        ("Device.", ""), ("Address", name + "-bmc"), ("User", USER), ("Password", PASSWORD), ("Further", BMC_OPTIONS))]
-    status, shown = on_terminal(n1, "hawser init shop", ("Code:", code), ("Next code", ""), *devices, ("[y/N]", "y"))
+
+    def device(name, user=USER):
+        return zip(("Device.", "Address", "User", "Password", "Further"),
+                   ("", name + "-bmc", user, PASSWORD, BMC_OPTIONS))
+
+    status, shown = on_terminal(n1, "hawser init shop", ("Code:", code), ("Next code", ""), *device("n1"),
+                                *device("n2", "nobody"), ("[y/N]", "y"), ("Try again?", "y"), ("[n2] >", ""),
+                                *device("n2"))
     print(shown)
     assert status == 0 and PASSWORD not in shown
+    assert re.findall(r"== The fence device of (\w+)", shown) == ["n1", "n2", "n2"], "n1 is asked only once"
     assert n1.read(CLUSTER_CONF) == n2.read(CLUSTER_CONF) and 'two_node="1"' in n2.read(CLUSTER_CONF)
     assert n2.run("systemctl", "is-enabled", "corosync", "hawser.target").out.split() == ["disabled", "enabled"]
     assert "is in a cluster" in hawser(n2, "join", 1)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 dist_hawserdata_DATA += conf/cluster.rng conf/cluster.conf.sample conf/lvs.cf.sample conf/hawser.default
-dist_hawserdata_DATA += conf/hawser.schema.json conf/hawser.needrestart conf/hawser.sysusers conf/hawser-console.pam
+dist_hawserdata_DATA += conf/hawser.schema.json conf/hawser.needrestart conf/hawser.sysusers
 firewallddir = $(prefix)/lib/firewalld/services
-dist_firewalld_DATA = conf/firewalld/hawser.xml conf/firewalld/hawser-console.xml
+dist_firewalld_DATA = conf/firewalld/hawser.xml
 samplesdir = $(hawserdatadir)/samples
 dist_samples_DATA = conf/samples/active-standby.conf conf/samples/mutual-takeover.conf conf/samples/n-plus-one.conf \
 	conf/samples/shared-file-system.conf conf/samples/three-tiers.conf conf/samples/web-and-database.conf
@@ -18,7 +18,7 @@ completiondir = $(datadir)/bash-completion/completions
 dist_completion_DATA = conf/completion/hawser
 COMPLETED = dlm_tool cman_tool ccs_tool ccs_config_validate ccs_config_dump ccs_test fence_tool fence_node fence_ack_manual clustat \
 	clusvcadm lvsd lvsadm lvs_convert pulse rg_test qdiskd mkqdisk cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor \
-	fos nanny send_arp fence_check clulog clufindhostname hawser-console hawser-postgres
+	fos nanny send_arp fence_check clulog clufindhostname hawser-postgres
 TESTS += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh
 EXTRA_DIST += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh \
 	tests/cli/test_settings.py tests/cli/test_layout.py tests/cli/test_check.py tests/cli/test_peers.py \

@@ -65,6 +65,9 @@ CLEANFILES += console/console_files.c
 EXTRA_DIST += console/embed.sh $(CONSOLE_PAGE)
 
 dist_man_MANS += man/hawser-console.8
+dist_hawserdata_DATA += conf/hawser-console.pam
+dist_firewalld_DATA += conf/firewalld/hawser-console.xml
+COMPLETED += hawser-console
 consoledatadir = $(datadir)/hawser-console
 dist_consoledata_DATA = console/alerts.yml console/dashboard.json
 

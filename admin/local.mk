@@ -70,6 +70,7 @@ libccstool_la_SOURCES = \
 	admin/ccs_tool/ccs_tool_edit.c admin/ccs_tool/ccs_tool_editor.c admin/ccs_tool/ccs_tool_effective.c \
 	admin/ccs_tool/ccs_tool_history.c admin/ccs_tool/ccs_tool_list.h admin/ccs_tool/ccs_tool_list.c \
 	admin/ccs_tool/ccs_tool_nodes.c admin/ccs_tool/ccs_tool_ocf.h admin/ccs_tool/ccs_tool_ocf.c \
+	admin/ccs_tool/ccs_tool_options.h admin/ccs_tool/ccs_tool_options.c \
 	admin/ccs_tool/ccs_tool_path.h admin/ccs_tool/ccs_tool_path.c admin/ccs_tool/ccs_tool_rehearse.c \
 	admin/ccs_tool/ccs_tool_rm.c admin/ccs_tool/ccs_tool_rmlist.c admin/ccs_tool/ccs_tool_set.c \
 	admin/ccs_tool/ccs_tool_stale.c admin/ccs_tool/ccs_tool_update.c admin/ccs_tool/ccs_tool_upgrade.c

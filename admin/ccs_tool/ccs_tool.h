@@ -6,6 +6,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
 #include "ccsd_core.h"
 #include "clu_conf.h"
@@ -110,6 +111,7 @@ struct ccs_tool_change {
  * An unknown option ends the program with 1.
  */
 bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret);
+void ccs_tool_change_usage(FILE *f, const char *head); /* the head, then these options */
 /* The text to send, with a number above `newest`. in_force may be NULL. 0 or a negative errno. */
 int ccs_tool_change_text(const struct ccs_tool_change *c, const struct clu_conf *in_force, uint64_t newest, struct clu_buf *ret);
 

@@ -19,6 +19,7 @@
 #include "ccs_tool.h"
 #include "ccs_tool_desk.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "ccsd_history.h"
 #include "clu_args.h"
 #include "clu_path.h"
@@ -138,15 +139,18 @@ static int save(const struct clu_conf *conf, const char *file)
 
 int ccs_tool_backup(int argc, char **argv)
 {
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool backup FILE\n"
+		"Saves the configuration in force, the keys and the history in a tar archive of mode 0600.\n",
+		CCS_OPTION_HELP);
+	const int c = ccs_tool_getopt(&usage, argc, argv, "");
+	const bool help = c == 'h' && argc == 2;
 	struct clu_conf *conf = NULL;
-	bool help = argc == 2 && (!strcmp(argv[1], "-h") || !strcmp(argv[1], "--help"));
 	struct stat st;
 	int r;
 
-	if (argc < 2 || argv[1][0] == '-') {
-		fputs("Usage: ccs_tool backup FILE\n"
-		      "Saves the configuration in force, the keys and the history in a tar archive of mode 0600.\n",
-			help ? stdout : stderr);
+	if (c >= 0 || argc < 2 || argv[1][0] == '-') {
+		clu_usage_write(help ? stdout : stderr, &usage);
 		return !help;
 	}
 	clu_args_end(argc, argv, 2);
@@ -395,11 +399,9 @@ int ccs_tool_restore(int argc, char **argv)
 	int r;
 
 	if (!ccs_tool_change_options(argc, argv, &change) || optind == argc) {
-		fputs("Usage: ccs_tool restore [-y] [--force] [--wait] FILE\n"
-		      "Puts a backup in force under a new number: on all members if ccsd runs, else in this node's files.\n"
-		      "-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n"
-		      "--wait: exit with 2 unless it is in force on every member, and for every service.\n",
-			help ? stdout : stderr);
+		ccs_tool_change_usage(help ? stdout : stderr,
+			"Usage: ccs_tool restore [-y] [--force] [--wait] FILE\n"
+			"Puts a backup in force under a new number: on all members if ccsd runs, else in this node's files.\n");
 		return !help;
 	}
 	clu_args_end(argc, argv, optind + 1);

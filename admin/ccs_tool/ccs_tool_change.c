@@ -4,7 +4,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 
 bool ccs_tool_ask(const char *question)
 {
@@ -22,18 +22,22 @@ bool ccs_tool_ask(const char *question)
 	return fgets(line, sizeof(line), stdin) && (line[0] == 'y' || line[0] == 'Y');
 }
 
+static const struct clu_usage options = CCS_USAGE("", CCS_OPTION_YES, CCS_OPTION_FORCE, CCS_OPTION_WAIT, CCS_OPTION_HELP);
+
+void ccs_tool_change_usage(FILE *f, const char *head)
+{
+	fputs(head, f);
+	clu_usage_write(f, &options);
+}
+
 bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret)
 {
-	static const struct option longs[] = {
-		{ "yes", no_argument, NULL, 'y' }, { "force", no_argument, NULL, 'F' }, { "help", no_argument, NULL, 'h' },
-		{ "wait", no_argument, NULL, 'w' }, { NULL, 0, NULL, 0 }
-	};
 	int c;
 
-	while ((c = getopt_long(argc, argv, "yh", longs, NULL)) == 'y' || c == 'F' || c == 'w') {
-		ret->wait |= c == 'w';
+	while ((c = ccs_tool_getopt(&options, argc, argv, "")) == 'y' || c == 'Q' || c == 'W') {
+		ret->wait |= c == 'W';
 		ret->yes |= c == 'y';
-		ret->force |= c == 'F';
+		ret->force |= c == 'Q';
 	}
 	if (c == '?') {
 		fputs("Try 'ccs_tool help' for help.\n", stderr);

@@ -7,7 +7,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -16,6 +15,7 @@
 
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 #include "clu_conf.h"
 #include "clu_path.h"
@@ -31,29 +31,20 @@ struct create {
 	bool two_node, persistent;
 };
 
-static void create_usage(void)
-{
-	printf("Usage: ccs_tool create [options] CLUSTERNAME\n"
-		"  -2                     a cluster of two nodes, one of which is quorate\n"
-		"  -n, --nodes=NUM        with NUM nodes, NEEDNAME-01 and so on, to be named\n"
-		"  -f, --fence=AGENT      with a fence device of this agent for each node; replace ADDARGS with its parameters\n"
-		"  -p, --persistent       disabled and frozen services stay so through a restart of all nodes; -n implies it\n"
-		"  -c, --configfile=FILE  the file to make (default: %s); it must not exist\n"
-		"  -h, --help             this text\n", clu_path(CLU_PATH_CONF));
-}
+static const struct clu_usage create_usage = CCS_USAGE("Usage: ccs_tool create [options] CLUSTERNAME\n",
+	{ '2', true, "", "", "a cluster of two nodes, one of which is quorate" },
+	{ 'n', true, "nodes", "=NUM", "with NUM nodes, NEEDNAME-01 and so on, to be named" },
+	{ 'f', true, "fence", "=AGENT", "with a fence device of this agent for each node; replace ADDARGS with its parameters" },
+	{ 'p', true, "persistent", "", "disabled and frozen services stay so through a restart of all nodes; -n implies it" },
+	CCS_OPTION_FILE("make, which must not exist"), CCS_OPTION_HELP);
 
 /* false: the usage was printed. */
 static bool create_options(struct create *o, int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "nodes", required_argument, NULL, 'n' }, { "fence", required_argument, NULL, 'f' },
-		{ "persistent", no_argument, NULL, 'p' },
-		{ "configfile", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
 	char *end = NULL;
 	int c;
 
-	while ((c = clu_getopt(argc, argv, "2n:f:pc:h", longs, "cfn", 1)) >= 0) {
+	while ((c = ccs_tool_getopt(&create_usage, argc, argv, "cfn")) >= 0) {
 		switch (c) {
 		case '2':
 			o->two_node = true;
@@ -61,7 +52,7 @@ static bool create_options(struct create *o, int argc, char **argv)
 		case 'n':
 			o->nodes = strtoul(optarg, &end, 10);
 			if (*end || !o->nodes || o->nodes > MAX_NODES) {
-				create_usage();
+				clu_usage_print(&create_usage);
 				return false;
 			}
 			break;
@@ -75,13 +66,13 @@ static bool create_options(struct create *o, int argc, char **argv)
 			o->file = optarg;
 			break;
 		default:
-			create_usage();
+			clu_usage_print(&create_usage);
 			return false;
 		}
 	}
 	clu_args_end(argc, argv, optind + 1);
 	if (optind == argc) {
-		create_usage();
+		clu_usage_print(&create_usage);
 		return false;
 	}
 	o->name = argv[optind];
@@ -220,28 +211,18 @@ struct ids {
 	bool verbose;
 };
 
-static void ids_usage(void)
-{
-	printf("Usage: ccs_tool addnodeids [options]\n"
-		"  -n, --nodeid=N         the first number (default: 1)\n"
-		"  -m, --multicast=ADDR   set the multicast address, for clusters with transport=\"udp\"\n"
-		"  -v, --verbose          say which node has got which number\n"
-		"  -c, --configfile=FILE  the file to change (default: %s)\n"
-		"  -o, --outputfile=FILE  write to this file, - for the standard output\n"
-		"  -h, --help             this text\n", clu_path(CLU_PATH_CONF));
-}
+static const struct clu_usage ids_usage = CCS_USAGE("Usage: ccs_tool addnodeids [options]\n",
+	{ 'n', true, "nodeid", "=N", "the first number (default: 1)" },
+	{ 'm', true, "multicast", "=ADDR", "set the multicast address, for clusters with transport=\"udp\"" },
+	{ 'v', true, "verbose", "", "say which node has got which number" },
+	CCS_OPTION_FILE("change"), CCS_OPTION_OUTPUT, CCS_OPTION_HELP);
 
 static bool ids_options(struct ids *o, int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "nodeid", required_argument, NULL, 'n' }, { "multicast", required_argument, NULL, 'm' },
-		{ "verbose", no_argument, NULL, 'v' }, { "configfile", required_argument, NULL, 'c' },
-		{ "outputfile", required_argument, NULL, 'o' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
 	char *end = (char *)"";
 	int c;
 
-	while ((c = clu_getopt(argc, argv, "n:m:vc:o:h", longs, "comn", 1)) >= 0) {
+	while ((c = ccs_tool_getopt(&ids_usage, argc, argv, "comn")) >= 0) {
 		switch (c) {
 		case 'n':
 			o->first = strtoul(optarg, &end, 10);
@@ -259,13 +240,13 @@ static bool ids_options(struct ids *o, int argc, char **argv)
 			o->out = optarg;
 			break;
 		default:
-			ids_usage();
+			clu_usage_print(&ids_usage);
 			return false;
 		}
 	}
 	clu_args_end(argc, argv, optind);
 	if (*end || !o->first || o->first > 4294967295u - MAX_NODES) {
-		ids_usage();
+		clu_usage_print(&ids_usage);
 		return false;
 	}
 	if (!o->out)

@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 #include "clu_table.h"
 
@@ -73,7 +73,7 @@ void ccs_tool_print_outcome(const json_t *result)
 
 	for (size_t i = 0; (line = json_array_get(lines, i)); i++) {
 		puts(text_of(line, "text"));
-		any |= !strcmp(text_of(line, "level"), "danger") || !strncmp(text_of(line, "text"), "Maintenance mode ends", 21);
+		any |= !strcmp(text_of(line, "level"), "danger") || !strcmp(text_of(line, "kind"), "maintenance-ends");
 	}
 	any |= print_names("Stopped and started, as far as it differs", json_object_get(result, "services"));
 	any |= print_names("Taken over at the next start of", json_object_get(result, "daemons"));
@@ -114,22 +114,21 @@ int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b, stru
 
 int ccs_tool_diff(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool diff [--json] [OLD] NEW\n"
+		"What differs, and what would stop, start or move if NEW took the place of OLD (default: the running cluster).\n",
+		CCS_OPTION_JSON, CCS_OPTION_HELP);
 	struct clu_conf *a = NULL, *b = NULL;
 	bool json = false, help = false;
 	int c, r;
 
-	while ((c = getopt_long(argc, argv, "h", longs, NULL)) >= 0) {
+	while ((c = ccs_tool_getopt(&usage, argc, argv, "")) >= 0) {
 		json |= c == 'j';
 		help |= c != 'j';
 	}
 	clu_args_end(argc, argv, optind + 2);
 	if (help || optind == argc) {
-		fputs("Usage: ccs_tool diff [--json] [OLD] NEW\n"
-		      "What differs, and what would stop, start or move if NEW took the place of OLD (default: the running cluster).\n",
-			stdout);
+		clu_usage_print(&usage);
 		return 0;
 	}
 	r = argc - optind == 2 ? ccs_tool_load(argv[optind], &a) : ccs_tool_in_force(&a);

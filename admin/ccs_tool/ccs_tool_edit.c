@@ -4,7 +4,6 @@
 #include "ccs_tool_edit.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +13,7 @@
 #include "ccs_diff.h"
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 #include "clu_capture.h"
 #include "clu_path.h"
@@ -24,16 +24,16 @@
 static struct clu_usage table_of(const struct ccs_edit_spec *s)
 {
 	static const struct clu_usage_option common[] = {
-		{ 'c', true, "configfile", "=FILE", "the file to change (default: this node's cluster.conf)" },
-		{ 'o', true, "outputfile", "=FILE", "write to this file, - for the standard output" },
+		CCS_OPTION_FILE("change"),
+		CCS_OPTION_OUTPUT,
 		{ 'C', true, "no_ccs", "", "do not run \"ccs_tool update\" afterwards" },
 		{ 'F', true, "force_ccs", "", "run it also when the result is in another file" },
-		{ 'Q', false, "force", "", "even if the members lose quorum" },
-		{ 'D', false, "dry-run", "", "show what the update would do, and change nothing" },
-		{ 'W', false, "wait", "", "exit with 2 unless it is in force on every member, and for every service" },
-		{ 'h', true, "help", "", "this text" },
+		CCS_OPTION_FORCE,
+		CCS_OPTION_DRY_RUN,
+		CCS_OPTION_WAIT,
+		CCS_OPTION_HELP,
 	};
-	struct clu_usage u = { .head = "", .tail = "", .column = 25 };
+	struct clu_usage u = CCS_USAGE("", { 0 });
 	unsigned n = 0;
 
 	for (; s->options && s->options[n].name; n++)
@@ -54,11 +54,10 @@ static void usage(const struct ccs_edit_spec *s)
 static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc, char **argv)
 {
 	const struct clu_usage u = table_of(s);
-	const struct clu_getopt_spec spec = clu_usage_spec(&u);
 	int c;
 
 	e->in = clu_path(CLU_PATH_CONF);
-	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "conafdistpvxr", 1)) >= 0) {
+	while ((c = ccs_tool_getopt(&u, argc, argv, "conafdistpvxr")) >= 0) {
 		if (c == 'c') {
 			e->in = optarg;
 		} else if (c == 'o') {

@@ -89,10 +89,9 @@ int ccs_tool_edit(int argc, char **argv)
 	int r;
 
 	if (!ccs_tool_change_options(argc, argv, &change)) {
-		fputs("Usage: ccs_tool edit [-y] [--force] [--wait]\n"
-			"Opens the configuration in force in $VISUAL or $EDITOR (vi), validates it, shows what changes, and spreads\n"
-			"it. -y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n"
-			"--wait: exit with 2 unless it is in force on every member, and for every service.\n", stdout);
+		ccs_tool_change_usage(stdout,
+			"Usage: ccs_tool edit [-y] [--force] [--wait]\n"
+			"Opens the configuration in force in $VISUAL or $EDITOR (vi), validates it, shows what changes, and spreads it.\n");
 		return 0;
 	}
 	clu_args_end(argc, argv, optind);

@@ -2,13 +2,13 @@
 /* ccs_tool effective: every value in force and its origin. */
 #include "config.h"
 
-#include <getopt.h>
 #include <jansson.h>
 #include <stdio.h>
 
 #include "ccs_effective.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 #include "clu_table.h"
 
@@ -30,10 +30,11 @@ static void add_row(void *rows, const struct ccs_value *v)
 
 int ccs_tool_effective(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "configfile", required_argument, NULL, 'c' }, { "json", no_argument, NULL, 'j' },
-		{ "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool effective [-c FILE] [--json]\n"
+		"Every value in force on this node, and where it comes from.\n",
+		{ 'c', true, "configfile", "=FILE", "the values that this file would put in force" }, CCS_OPTION_JSON,
+		CCS_OPTION_HELP);
 	static const struct clu_column cols[] = {
 		{ "path", "Setting", 0 }, { "value", "Value", 0 }, { "origin", "Origin", 0 }, { "from", "", 0 },
 	};
@@ -43,14 +44,13 @@ int ccs_tool_effective(int argc, char **argv)
 	json_t *rows;
 	int c, r;
 
-	while ((c = clu_getopt(argc, argv, "c:h", longs, "c", 1)) >= 0) {
+	while ((c = ccs_tool_getopt(&usage, argc, argv, "c")) >= 0) {
 		if (c == 'c') {
 			file = optarg;
 		} else if (c == 'j') {
 			json = true;
 		} else {
-			fputs("Usage: ccs_tool effective [-c FILE] [--json]\n"
-				"Every value in force on this node (or that FILE would put in force), and where it comes from.\n", stdout);
+			clu_usage_print(&usage);
 			return 0;
 		}
 	}

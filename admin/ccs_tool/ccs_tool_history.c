@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -13,6 +12,7 @@
 #include "ccs_model.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "ccsd_history.h"
 #include "clu_args.h"
 #include "clu_path.h"
@@ -66,19 +66,19 @@ static const struct ccsd_doc *of_version(const struct ccsd_history_list *f, cons
 
 int ccs_tool_history(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool history [--json] [VERSION]\n"
+		"Lists the versions that this node has kept, the newest first; prints one if it is named.\n",
+		CCS_OPTION_JSON, CCS_OPTION_HELP);
 	struct ccsd_history_list f = { .n = 0 };
 	const struct ccsd_doc *doc;
 	bool json = false;
 	int c, r = 0;
 
-	while ((c = getopt_long(argc, argv, "h", longs, NULL)) >= 0) {
+	while ((c = ccs_tool_getopt(&usage, argc, argv, "")) >= 0) {
 		json = c == 'j';
 		if (c != 'j') {
-			fputs("Usage: ccs_tool history [--json] [VERSION]\n"
-				"Lists the versions that this node has kept, the newest first; prints one if it is named.\n", stdout);
+			clu_usage_print(&usage);
 			return 0;
 		}
 	}
@@ -104,10 +104,9 @@ int ccs_tool_rollback(int argc, char **argv)
 	int r;
 
 	if (!ccs_tool_change_options(argc, argv, &change) || optind == argc) {
-		fputs("Usage: ccs_tool rollback [-y] [--force] [--wait] VERSION\n"
-			"Spreads a version of the history again, under a new number. Maintenance mode stays as it is.\n"
-			"-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n"
-			"--wait: exit with 2 unless it is in force on every member, and for every service.\n", stdout);
+		ccs_tool_change_usage(stdout,
+			"Usage: ccs_tool rollback [-y] [--force] [--wait] VERSION\n"
+			"Spreads a version of the history again, under a new number. Maintenance mode stays as it is.\n");
 		return 0;
 	}
 	clu_args_end(argc, argv, optind + 1);

@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include "ccs_diff.h"
 #include "ccs_tool.h"
 #include "ccs_tool_list.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 #include "clu_cell.h"
 #include "clu_conf.h"
@@ -21,14 +21,13 @@
 
 bool ccs_list_options(int argc, char **argv, struct ccs_list_opts *ret)
 {
-	static const struct option longs[] = {
-		{ "configfile", required_argument, NULL, 'c' }, { "verbose", no_argument, NULL, 'v' },
-		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
-	};
+	static const struct clu_usage usage = CCS_USAGE("", CCS_OPTION_FILE("read"),
+		{ 'v', true, "verbose", "", "all properties" }, { 'j', false, "json", "", "as JSON, with all properties" },
+		CCS_OPTION_HELP);
 	int c;
 
 	ret->file = clu_path(CLU_PATH_CONF);
-	while ((c = clu_getopt(argc, argv, "c:vh", longs, "c", 1)) >= 0) {
+	while ((c = ccs_tool_getopt(&usage, argc, argv, "c")) >= 0) {
 		switch (c) {
 		case 'c':
 			ret->file = optarg;
@@ -40,11 +39,8 @@ bool ccs_list_options(int argc, char **argv, struct ccs_list_opts *ret)
 			ret->json = true;
 			break;
 		default:
-			printf("Usage: ccs_tool %s [-v] [-c FILE] [--json]\n"
-				"  -c, --configfile=FILE  the file to read (default: %s)\n"
-				"  -v, --verbose          all properties\n"
-				"      --json             as JSON, with all properties\n"
-				"  -h, --help             this text\n", argv[0], clu_path(CLU_PATH_CONF));
+			printf("Usage: ccs_tool %s [-v] [-c FILE] [--json]\n", argv[0]);
+			clu_usage_print(&usage);
 			return false;
 		}
 	}

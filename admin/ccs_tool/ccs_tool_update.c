@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,6 +16,7 @@
 #include "ccs_running.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "ccsd.pb-c.h"
 #include "ccsd_core.h"
 #include "clu_client.h"
@@ -311,18 +311,23 @@ static int spread(const struct update *u)
 
 int ccs_tool_update(int argc, char **argv, bool verbose)
 {
-	static const struct option longs[] = {
-		{ "lax", no_argument, NULL, 'L' }, { "force", no_argument, NULL, 'F' }, { "dry-run", no_argument, NULL, 'n' },
-		{ "wait", no_argument, NULL, 'w' }, { NULL, 0, NULL, 0 }
-	};
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool update [options] FILE\n"
+		"Spreads a new version to all nodes.\n",
+		{ 'L', true, "lax", "", "only warn of a setting that has no effect" }, CCS_OPTION_FORCE, CCS_OPTION_DRY_RUN,
+		CCS_OPTION_WAIT, CCS_OPTION_HELP);
 	struct update u = { .verbose = verbose };
 	int c;
 
-	while ((c = getopt_long(argc, argv, "L", longs, NULL)) >= 0 && c != '?') {
+	while ((c = ccs_tool_getopt(&usage, argc, argv, "")) >= 0 && c != '?') {
+		if (c == 'h') {
+			clu_usage_print(&usage);
+			return 0;
+		}
 		u.lax |= c == 'L';
-		u.force |= c == 'F';
-		u.dry |= c == 'n';
-		u.wait |= c == 'w';
+		u.force |= c == 'Q';
+		u.dry |= c == 'D';
+		u.wait |= c == 'W';
 	}
 	if (u.dry && u.wait)
 		return ccs_fail("--dry-run and --wait exclude each other; nothing was done") < 0;

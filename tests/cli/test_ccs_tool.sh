@@ -13,6 +13,7 @@ expect 0 'ccs_tool \(hawser\)' $t -V
 expect 1 '^Unknown command, dance\.' $t dance
 expect 1 "^Try 'ccs_tool help' for help\." $t dance
 expect 1 '^Too few arguments\.' $t update
+expect 0 '^  -L, --lax ' $t update --help
 expect 1 '^Failed to update config file\.$' $t update "$tmp/nothing"
 
 expect 0 '^$' env HAWSER_CONF="$tmp/etc/cluster/cluster.conf" $t create first

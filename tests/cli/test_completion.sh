@@ -24,7 +24,11 @@ offers() { # TOOL WORDS-BEFORE CURRENT EXPECTED...
 offers cman_tool "" "" join leave status nodes wait kill expected version
 offers cman_tool join -- --wait --timeout --make-key
 offers ccs_tool "" "" update lsnode addnode addnodeids create upgrade edit diff history rollback effective backup restore
-offers ccs_tool update - -L --lax --dry-run --force
+offers ccs_tool update - -L --lax --dry-run --force --wait
+offers ccs_tool create - --nodes --fence --persistent --configfile
+offers ccs_tool diff - --json
+offers ccs_tool history - --json
+offers ccs_tool "addnode -n 3" - --no_ccs --wait
 offers ccs_test "" "" connect get get_list disconnect
 offers ccs_config_validate "" - --file --json --lax --running --verbose -R -t
 offers fence_tool "" "" ls join leave dump

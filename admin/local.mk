@@ -54,7 +54,9 @@ clusvcadm_CPPFLAGS = $(ADMIN_CPPFLAGS)
 clusvcadm_LDADD = $(ADMIN_LIBS)
 
 cman_tool_SOURCES = \
-	admin/tools/cman_args.h admin/tools/cman_args.c admin/tools/cman_tool.c
+	admin/tools/cman_args.h admin/tools/cman_args.c admin/tools/cman_tool.c \
+	admin/tools/cman_spread.h admin/tools/cman_spread.c admin/tools/cman_tune.h admin/tools/cman_tune.c \
+	admin/tools/cman_tune_apply.c admin/tools/cman_tune_ring.c
 cman_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
 cman_tool_LDADD = $(ADMIN_LIBS) $(NFT_LIBS)
 

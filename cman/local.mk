@@ -38,8 +38,7 @@ noinst_LTLIBRARIES += libcmanverbs.la
 libcmanverbs_la_SOURCES = \
 	cman/tools/cman_boot.c cman/tools/cman_boot.h cman/tools/cman_debug.c cman/tools/cman_debug.h cman/tools/cman_fenced.c \
 	cman/tools/cman_fenced.h cman/tools/cman_join.c cman/tools/cman_join.h cman/tools/cman_leave.c cman/tools/cman_leave.h \
-	cman/tools/cman_reload.c cman/tools/cman_reload.h cman/tools/cman_spread.c cman/tools/cman_spread.h \
-	cman/tools/cman_tune.c cman/tools/cman_tune.h cman/tools/cman_tune_apply.c cman/tools/cman_tune_ring.c \
+	cman/tools/cman_reload.c cman/tools/cman_reload.h \
 	cman/tools/cman_tune_sum.c cman/tools/cman_tune_sum.h cman/tools/cman_unfinished.c cman/tools/cman_unfinished.h
 
 # cmand: its core, the daemon, and the program that works for it.
@@ -56,7 +55,7 @@ cmand_SOURCES = cman/daemon/cmand_main.c cman/daemon/cmand_behind.h cman/daemon/
 cmand_LDADD = libcmand.la libclushell.la
 hawserlibexec_PROGRAMS += cman_apply
 cman_apply_SOURCES = cman/daemon/cman_apply_main.c
-cman_apply_LDADD = libcmantake.la libcmand.la
+cman_apply_LDADD = libcmanverbs.la libcmantake.la libcmand.la libcmanoutcome.la libfencedask.la
 
 # Preloaded into the distribution's corosync, which has no runtime for our sanitizers: hence flags of its own.
 pkglib_LTLIBRARIES = cman_keyslots.la

@@ -30,8 +30,6 @@
 #define PRELOAD "LD_PRELOAD=" HAWSER_PKGLIB_DIR "/" CMAN_KEYSLOTS_LIBRARY
 #define VALIDATOR HAWSER_SBIN_DIR "/ccs_config_validate"
 #define CMAND HAWSER_SBIN_DIR "/cmand"
-#define UPDATER HAWSER_SBIN_DIR "/ccs_tool"
-#define UPDATE_S 40 /* ccsd's own limit, and cmand's behind it */
 #define VALIDATE_MS 20000
 #define TEST_S 10
 #define VERSION_MS 5000
@@ -271,7 +269,7 @@ int cman_start_test(const char *text, struct clu_buf *errs)
 		return r;
 	r = clu_capture_with_input(argv, in, TEST_S, &said, &said);
 	if (r < 0)
-		clu_buf_printf(errs, "corosync could not test its configuration: %s; try again\n", strerror(-r));
+		clu_buf_printf(errs, "corosync could not test its configuration: %s; try again\n", clu_capture_why(r));
 	if (r > 0) {
 		clu_buf_str(errs, "corosync refuses the configuration that was made from cluster.conf; correct what it complains about:\n");
 		add_lines(clu_buf_text(&said), errs);
@@ -281,23 +279,6 @@ int cman_start_test(const char *text, struct clu_buf *errs)
 	}
 	clu_buf_free(&said);
 	return r > 0 ? -EINVAL : r;
-}
-
-int cman_start_update(const char *file, struct clu_buf *errs)
-{
-	const char *const argv[] = { UPDATER, "update", file, NULL };
-	struct clu_buf out = CLU_BUF_INIT, said = CLU_BUF_INIT;
-	int code = clu_capture(argv, UPDATE_S, &out, &said);
-
-	if (code < 0)
-		clu_buf_printf(&said, "%s did not finish: %s; see \"ccs_tool history\"\n", UPDATER, strerror(-code));
-	if (code)
-		add_lines(clu_buf_text(&said), errs);
-	else
-		clu_buf_str(errs, clu_buf_text(&said));
-	clu_buf_free(&out);
-	clu_buf_free(&said);
-	return code ? -EINVAL : 0;
 }
 
 void cman_start_version(struct clu_buf *ret)

@@ -24,9 +24,6 @@ int cman_start_validate(struct clu_buf *errs);
 /* Has corosync look at the text of a configuration without starting. 0, or -EINVAL with what it said in errs. */
 int cman_start_test(const char *text, struct clu_buf *errs);
 
-/* Runs ccs_tool update with this file. 0 with its warnings in errs, or -EINVAL with its reason there, each line indented. */
-int cman_start_update(const char *file, struct clu_buf *errs);
-
 /* What "corosync -v" says, each line indented; nothing when it cannot be run. */
 void cman_start_version(struct clu_buf *ret);
 

@@ -10,7 +10,8 @@
  *   member         print the name of another node that has quorum or a newer version, or fail (for ccs_tool)
  *   qdevice        keep corosync-qdevice running; ends when that does
  *   qdevice-stop   end corosync-qdevice
- *   leave          take this node out of the cluster, whoever needs it
+ *   leave          take this node out of the cluster, whoever needs it: each daemon then stops safely by itself
+ *   try-leave      the same, unless a daemon objects (for qdiskd)
  */
 #include "config.h"
 
@@ -24,10 +25,12 @@
 #include "clu_stdout.h"
 #include "cman_doc.h"
 #include "cman_keyslots.h"
+#include "cman_leave.h"
 #include "cman_links.h"
 #include "cman_peer.h"
 #include "cman_qdevice.h"
 #include "cman_take.h"
+#include "cman_wait.h"
 #include "cmand_core.h"
 
 #define MEMBER_WAIT_MS 1500
@@ -137,14 +140,6 @@ static int find_member(const struct clu_conf *conf, struct clu_buf *name)
 	return best < 0;
 }
 
-/* Waits for nobody's consent: those who run here without the cluster bring themselves to a safe end. */
-static int leave(struct clu_buf *lines)
-{
-	(void)execl(HAWSER_SBIN_DIR "/cman_tool", "cman_tool", "leave", "force", (char *)NULL);
-	clu_buf_printf(lines, "%s/cman_tool cannot be run: %s\n", HAWSER_SBIN_DIR, strerror(errno));
-	return 1;
-}
-
 int main(int argc, char **argv)
 {
 	const char *verb = argc > 1 ? argv[1] : "";
@@ -155,8 +150,8 @@ int main(int argc, char **argv)
 	clu_stdout_watch("cman_apply");
 	if (!strcmp(verb, "reload"))
 		code = cman_take_reload(argc > 2 ? argv[2] : NULL, &lines) < 0;
-	else if (!strcmp(verb, "leave"))
-		code = leave(&lines);
+	else if (!strcmp(verb, "leave") || !strcmp(verb, "try-leave"))
+		code = cman_leave(&(struct cman_leave_opts){ .force = !strcmp(verb, "leave"), .until_ms = CMAN_FOREVER });
 	else if (!strcmp(verb, "qdevice"))
 		code = cman_qdevice_keep(&lines) == -EAGAIN ? CMAND_QDEVICE_EARLY : 1;
 	else if (!strcmp(verb, "qdevice-stop"))

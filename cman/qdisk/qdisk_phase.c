@@ -26,7 +26,7 @@ void qdisk_begin(struct qdisk *q, uint64_t now, struct clu_out *out)
 
 void qdisk_leave_cluster(struct qdisk *q, const char *why, struct clu_out *out)
 {
-	const char *argv[] = { HAWSER_SBIN_DIR "/cman_tool", "leave", NULL };
+	const char *argv[] = { HAWSER_LIBEXEC_DIR "/cman_apply", "try-leave", NULL };
 	struct clu_run run = { .id = ++q->runs, .argv = argv, .deadline_ms = 60000 };
 
 	qdisk_note(q, out, CLU_CRIT, "qdisk.stop_cman", q->name, "", "leaving the cluster", why);

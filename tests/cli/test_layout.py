@@ -251,36 +251,36 @@ def programs():
             for words in lists.findall(text(path).replace("\\\n", "")) for word in words.split()}
 
 
-# What a lower floor runs all the same, and why.
-RUNS_UPWARD = {
-    ("ccsd", "hawser-rehearse"): "a reader's request for a difference, which ccsd answers without secrets",
-    ("cman", "cman_tool"): "leave, a verb of cman's own",
-    ("cman", "ccs_tool"): "update, for the historical cman_tool version -r",
-    ("cman", "fence_tool"): "fitness, as a heuristic of corosync-qdevice",
-    ("fenced", "clusvcadm"): "the drain before a drill",
-    ("dlm", "gnbd_export"): "dlm_tool grow",
-    ("rgmanager", "hawser-preflight"): "an agent",
-    ("rgmanager", "lvsd"): "an agent's standby",
-    ("gnbd", "hawser-unit-start"): "the lock spaces on a new import",
-    ("agents", "cman_tool"): "the members, as a site's agent would ask",
-    ("agents", "clusvcadm"): "DRBD's fence-peer handler",
+# Released commands and requests that belong to a lower floor, and leave one step to a program above it.
+ENTRY_POINTS = {
+    ("ccsd/lib/ccs_outcome.c", "hawser-rehearse"),  # ccsd's request "diff"
+    ("fenced/tools/fence_tool_drain.c", "clusvcadm"),  # fence_tool drill
+    ("dlm/tools/dlm_grow_tool.c", "gnbd_export"),  # dlm_tool grow
+    ("gnbd/tools/import_follow.c", "hawser-unit-start"),  # gnbd_import --follow
+}
+# Agents and hooks plug into the daemon that runs them, and use the public commands, as those of a site do.
+PLUG_INS = {
+    ("rgmanager/daemon/rgmanager_main.c", "hawser-preflight"), ("rgmanager/daemon/rg_standby.c", "lvsd"),
+    ("cman/corosync/cman_doc.c", "fence_tool"), ("cman/qdisk/checkquorum.in", "cman_tool"),
+    ("agents/resource/hawser/lvm.in", "cman_tool"), ("agents/resource/drbd-fence-peer.in", "clusvcadm"),
 }
 
 
 def test_a_floor_runs_only_programs_below():
     homes = programs()
-    named = re.compile(r'(?:HAWSER_(?:SBIN|LIBEXEC)_DIR\s+"|"%s|@sbindir@|@hawserlibexecdir@)/([\w-]+)(?=["\s])')
-    upward = {(path.split("/")[0], name) for path in files(".c", ".h", ".in") for name in named.findall(text(path))
+    named = re.compile(r'(?:HAWSER_(?:SBIN|LIBEXEC)_DIR\s+"|"%s|@sbindir@|@hawserlibexecdir@)/([\w-]+)(?=["}\s])')
+    upward = {(path, name) for path in files(".c", ".h", ".in") for name in named.findall(text(path))
               if name in homes and floor(homes[name]) > floor(path)}
-    assert homes["clustat"] == "admin" and upward == set(RUNS_UPWARD)
+    assert homes["clustat"] == "admin" and upward == ENTRY_POINTS | PLUG_INS
 
 
 def test_nobody_searches_the_sentences_of_a_finding():
     prose = "(?:(?:config_)?why|cause|remedy|title|waits_for|summary)"
     search = re.compile(r'\bstr(?:str|ncmp)\((?:\w+\(\w+, "%s"\)|(?:\w+->)?%s),|\b%s\.'
                         r'(?:includes|startsWith|match|indexOf)\([^`]|\.test\([\w.]*%s\)' % ((prose,) * 4))
-    assert not [path for path in files(".c", ".js")
-                if path.startswith(("admin/", "console/")) and search.search(text(path))]
+    of_text = re.compile(r'\bstr(?:str|ncmp)\(\w+\(\w+, "text"\),')
+    assert not [path for path in files(".c", ".js") if path.startswith(("admin/", "console/"))
+                and (search.search(text(path)) or of_text.search(text(path)))]
 
 
 def test_front_and_broker_of_the_console_share_only_the_common_folder():

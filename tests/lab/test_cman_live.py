@@ -434,3 +434,10 @@ def test_cmand_ends_with_corosync(nodes):
     n1.kill("corosync", signal.SIGKILL)
     wait_for(lambda: n1.run("cman_tool", "join", "-w", timeout=60).code == 0, "the next join", timeout=30)
     wait_status(n1, config_state="applied")
+
+
+def test_cmand_and_qdiskd_can_take_a_node_out(nodes):
+    for node, verb in zip(nodes[1:3], ("leave", "try-leave")):
+        assert node.pids_of("corosync")
+        node.run(APPLY, verb, timeout=60, check=True)
+        wait_for(lambda: not node.pids_of("corosync"), "corosync to end after " + verb, timeout=30)

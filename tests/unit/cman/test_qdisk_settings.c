@@ -34,7 +34,7 @@ static void test_stop_cman_leaves_when_the_disk_is_bad_at_the_start(void **state
 	assert_int_equal(n->runs, 0);
 	qw_advance(n, 20000);
 	assert_int_equal(n->runs, 1);
-	assert_non_null(strstr(n->program, "/cman_tool"));
+	assert_non_null(strstr(n->program, "/cman_apply"));
 	qw_end(n);
 	/* Later it is no reason. */
 	n = qw_start("<quorumd label=\"q\" interval=\"1\" tko=\"4\" votes=\"1\" stop_cman=\"1\"/>");
@@ -51,7 +51,7 @@ static void test_stop_cman_leaves_when_the_heuristics_fail_at_the_start(void **s
 
 	heuristic_ends(n, 1);
 	qw_advance(n, 6000);
-	assert_non_null(strstr(n->program, "/cman_tool"));
+	assert_non_null(strstr(n->program, "/cman_apply"));
 	assert_false(n->cast);
 	qw_end(n);
 }

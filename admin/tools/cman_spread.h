@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "clu_buf.h"
+
 /* COMPAT: exit codes of the third generation's tool. */
 enum { CMAN_SPREAD_NO_VERSION = 253, CMAN_SPREAD_NOT_NEWER = 254, CMAN_SPREAD_REFUSED = 255 };
 
@@ -15,7 +17,9 @@ enum { CMAN_SPREAD_NO_VERSION = 253, CMAN_SPREAD_NOT_NEWER = 254, CMAN_SPREAD_RE
  * latter. Prints; returns the exit code: 0, one of the above, or 1.
  */
 int cman_spread(int64_t version, bool no_sync);
-/* After cman_start_update(): prints its warnings. 0 if corosync runs with the version on all members, else 1. */
+/* Runs ccs_tool update with this file. 0 with its warnings in errs, or -EINVAL with its reason there, each line indented. */
+int cman_spread_file(const char *file, struct clu_buf *errs);
+/* After cman_spread_file(): prints its warnings. 0 if corosync runs with the version on all members, else 1. */
 int cman_spread_confirm(uint64_t version, const char *warnings);
 
 #endif

@@ -8,11 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_capture.h"
 #include "clu_path.h"
 #include "cman_doc.h"
 #include "cman_outcome.h"
 #include "cman_reload.h"
-#include "cman_start.h"
+
+#define UPDATER HAWSER_SBIN_DIR "/ccs_tool"
+#define UPDATE_S 40 /* ccsd's own limit, and cmand's behind it */
 
 /* 0, or an exit code; what is wrong was said. */
 static int check_version(int64_t wanted, uint64_t *ret_version)
@@ -47,6 +50,20 @@ static int check_version(int64_t wanted, uint64_t *ret_version)
 	return 0;
 }
 
+int cman_spread_file(const char *file, struct clu_buf *errs)
+{
+	const char *const argv[] = { UPDATER, "update", file, NULL };
+	struct clu_buf said = CLU_BUF_INIT;
+	int code = clu_capture(argv, UPDATE_S, NULL, &said);
+
+	if (code < 0)
+		clu_buf_printf(&said, "%s did not finish: %s; see \"ccs_tool history\"\n", UPDATER, clu_capture_why(code));
+	for (char *rest = said.data, *line; (line = strsep(&rest, "\n")) && (*line || rest);)
+		clu_buf_printf(errs, "%s%s\n", code ? "  " : "", line);
+	clu_buf_free(&said);
+	return code ? -EINVAL : 0;
+}
+
 int cman_spread_confirm(uint64_t version, const char *warnings)
 {
 	struct cman_outcome o = { .why = CLU_BUF_INIT };
@@ -70,7 +87,7 @@ int cman_spread(int64_t version, bool no_sync)
 	r = check_version(version, &now);
 	if (r)
 		return r;
-	if (cman_start_update(clu_path(CLU_PATH_CONF), &said) < 0) {
+	if (cman_spread_file(clu_path(CLU_PATH_CONF), &said) < 0) {
 		fprintf(stderr, "cman_tool: Not reloading, the configuration was not spread. ccs_tool update says:\n%s",
 			clu_buf_text(&said));
 		clu_buf_free(&said);

@@ -15,7 +15,6 @@
 #include "clu_store.h"
 #include "cman_doc.h"
 #include "cman_spread.h"
-#include "cman_start.h"
 #include "cman_tune.h"
 
 static void set(xmlNode *n, const char *name, uint64_t value)
@@ -67,7 +66,7 @@ int cman_tune_apply(const struct clu_conf *conf, const struct cman_tune_advice *
 		r = clu_store_write(path, text.data, text.len, 0600);
 	if (r < 0)
 		fprintf(stderr, "cman_tool: %s cannot be written: %s\n", path, strerror(-r));
-	else if ((r = cman_start_update(path, &said)) < 0)
+	else if ((r = cman_spread_file(path, &said)) < 0)
 		fprintf(stderr, "cman_tool: cluster.conf stays as it was; ccs_tool update says:\n%s", clu_buf_text(&said));
 	(void)unlink(path);
 	clu_buf_free(&text);

@@ -34,13 +34,14 @@ RGCORE_SOURCES = \
 	rgmanager/core/state/rg_ledger.c rgmanager/core/state/rg_ledger.h rgmanager/core/place/rg_holders.c \
 	rgmanager/core/report/rg_state_file.c \
 	rgmanager/compat/rg_v7.h rgmanager/compat/rg_v7_identity.c rgmanager/compat/rg_v7_ledger.c \
-	rgmanager/compat/rg_v7_left.c rgmanager/compat/rg_v7_wire.c rgmanager/compat/rg_v7_disks.c rgmanager/compat/rg_unrecorded.c \
+	rgmanager/compat/rg_v7_left.c rgmanager/compat/rg_v7_wire.c \
+	rgmanager/compat/rg_v7_survey.c rgmanager/compat/rg_v7_disks.c rgmanager/compat/rg_unrecorded.c \
 	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
 	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \
 	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
 	rgmanager/core/machine/rg_machine_priv.h rgmanager/core/machine/rg_maintenance.c rgmanager/core/machine/rg_migrate.c \
 	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/compat/rg_proto.c \
-	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_search.c \
+	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_sighting.c \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
 	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \
@@ -50,7 +51,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_agent_text.c \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_look.c \
-	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
+	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_handback.c \
 	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c \
 	rgmanager/core/exec/rg_definition.c rgmanager/core/exec/rg_resume.c \
 	rgmanager/core/defs/rg_rename.c rgmanager/core/defs/rg_rename.h rgmanager/core/machine/rg_renamed.c \

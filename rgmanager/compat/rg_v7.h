@@ -21,9 +21,8 @@ const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why 
 #define RG_V7_DISK_CHECK "unmounted" /* an action of the fs agent */
 void rg_v7_hand_back(const struct rg_cluster *c, struct rg_svc *s); /* an operator may have mounted its disks */
 bool rg_v7_searches_disks(const struct rg_cluster *c, const struct rg_svc *s);
-bool rg_v7_awaits_disks(const struct rg_svc *s, uint32_t nodeid); /* its start on that node waits for the search */
-/* Takes a node's answer. true: it holds the start up, and `why` says so. */
-bool rg_v7_disk_answer(const struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid, bool absent, const char *found,
+/* The node has not found its disks free. false: none were searched. `why` is "" if the start is to be on that node. */
+bool rg_v7_disk_is_held(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, const char *found,
 	char why[RG_WHY_MAX]);
 
 /* rg_v7_identity.c: the questions of rg_identity.h, with the fewer spellings of protocol 7 */
@@ -33,7 +32,7 @@ bool rg_v7_lists_disk(const struct rg_rm *rm, const char *identity);
 
 /* rg_v7_ledger.c */
 struct rg_v7_places {
-	struct rg_ids left_at, lost_at;
+	struct rg_ids left_at, lost_at, search_wait, found_at;
 };
 void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room,
 	Hawser__RgServiceState *ret);
@@ -44,6 +43,10 @@ bool rg_v7_may_hold(const struct rg_svc *s, const struct rg_node *n); /* an upda
 /* rg_v7_left.c: RG_LEFT_FILE, from and to a message RG_M_LEFT */
 void rg_v7_left_write(const Hawser__RgMessage *m, struct clu_buf *ret);
 int rg_v7_left_read(const void *data, size_t len, struct clu_buf *ret); /* appends the packed message; 0 or -EBADMSG */
+
+/* rg_v7_survey.c */
+void rg_v7_say_survey(struct rg *rg);
+void rg_v7_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 
 /* rg_v7_wire.c */
 void rg_wire_put_flag(Hawser__RgMessage *m); /* before a message is sent */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Protocol 7 has no ledger. It knows a service's owner, the target of its migration, and two lists of nodes. */
+/* Protocol 7 has no ledger. It knows a service's owner, the target of its migration, and lists of nodes. */
 #include "rg_v7.h"
 
 void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struct rg_v7_places *room, Hawser__RgServiceState *ret)
@@ -12,6 +12,17 @@ void rg_v7_ledger_save(const struct rg_cluster *c, const struct rg_svc *s, struc
 	ret->n_left_at = room->left_at.n;
 	ret->lost_at = room->lost_at.id;
 	ret->n_lost_at = room->lost_at.n;
+	if (rg_has(c, RG_F_LEDGER))
+		return;
+	if (rg_guest_unchecked_on(s))
+		room->search_wait = rg_ledger_nodes(s, 1u << RG_UNCHECKED);
+	room->found_at = rg_ledger_nodes(s, 1u << RG_SEEN);
+	ret->search = room->search_wait.n ? s->look : 0;
+	ret->search_wait = room->search_wait.id;
+	ret->n_search_wait = room->search_wait.n;
+	ret->found_at = room->found_at.id;
+	ret->n_found_at = room->found_at.n;
+	ret->in_doubt = rg_ledger_has(s, s->owner, 1u << RG_SEEN_IN_PART);
 }
 
 void rg_v7_ledger_load(const struct rg_cluster *c, struct rg_svc *s, const Hawser__RgServiceState *o)
@@ -35,6 +46,12 @@ void rg_v7_ledger_load(const struct rg_cluster *c, struct rg_svc *s, const Hawse
 	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++)
 		if ((n->present || n->left_behind) && rg_may_be_active_on(s, n->nodeid))
 			rg_ledger_apply(s, n->nodeid, RG_L_ACQUIRE);
+	for (size_t i = 0; i < o->n_found_at; i++)
+		rg_ledger_sight(s, o->found_at[i], RG_SEEN);
+	if (o->in_doubt && s->owner)
+		rg_ledger_sight(s, s->owner, RG_SEEN_IN_PART);
+	for (size_t i = 0; i < o->n_search_wait; i++)
+		rg_ledger_sight(s, o->search_wait[i], RG_UNCHECKED);
 }
 
 /* Members that have joined at different times agree only on what a snapshot of protocol 7 holds. */

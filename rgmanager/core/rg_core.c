@@ -88,7 +88,7 @@ static void on_peer(struct rg *rg, const struct clu_peer *p)
 		rg->exiting = false; /* a leave that is under way comes to no end any more */
 		clu_out_note(rg->out, CLU_CRIT, "rg.corosync", "cluster", "member", "alone",
 			"corosync is gone: shutting down uncleanly, all services are stopped", NULL);
-		rg_survey_cut_off(rg);
+		rg_stop_all_unmanaged(rg);
 		rg_tickets_abort(rg, RG_EQUORUM, "corosync is gone");
 	}
 }

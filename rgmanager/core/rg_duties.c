@@ -45,7 +45,7 @@ static void reset_services(struct rg *rg)
 		l->inited = l->inherited = left && rg->opt.no_init_stop && (l->active || rg_was_left_running(rg, l));
 		l->look = left && !l->inited;
 		/* The transitions of the old state mean nothing in the new one. */
-		l->done_txn = l->failed_txn = l->search_done = l->surveyed = l->op.txn = 0;
+		l->done_txn = l->failed_txn = l->looked = l->op.txn = 0;
 	}
 }
 
@@ -76,15 +76,16 @@ static const struct duty {
 	void (*reset)(struct rg *rg);
 } duties[] = {
 	/* Definitions. An operation needs its tree, and the group must learn of a missing agent before any result. */
-	{ rg_survey_settle, NULL, NULL },
+	{ rg_handback_settle, NULL, NULL },
 	{ rg_trees_renew, NULL, NULL },
 	{ rg_look_again, rg_look_deadline, NULL },
 	{ rg_say_lacks, NULL, reset_lacks },
 	{ rg_resume_take_over, NULL, NULL },
 	/* Programs and files. They precede the reports, so that a failover waits for none of those. */
 	{ rg_follow_eviction, NULL, NULL },
-	{ rg_survey_act, NULL, NULL },
+	{ rg_handback_act, NULL, NULL },
 	{ rg_local_act, rg_local_deadline, reset_services },
+	{ rg_v7_say_survey, NULL, NULL },
 	{ rg_copies_act, rg_copies_deadline, NULL },
 	{ rg_sync_file_act, rg_sync_file_deadline, NULL },
 	{ rg_events_act, NULL, NULL },

@@ -82,9 +82,10 @@ static bool member_rests(const struct sim_world *w, const struct sim_node *n)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		/* A check that hangs holds a change back. A search stays open after a check for the guest has failed. */
+		/* A check that hangs holds a change back. An entry stays unchecked after a check for the guest has failed. */
 		if ((s->local->op.kind && (s->local->op.kind != RG_OP_CHECK || s->local->change)) || s->local->rebuild ||
-			s->local->failed_txn == s->txn || s->paused || s->n_lacks || s->search_wait.n || s->n_obstacles)
+			s->local->failed_txn == s->txn || s->paused || s->n_lacks || rg_guest_unchecked_on(s) ||
+			s->n_obstacles)
 			return false;
 	}
 	return true;
@@ -158,7 +159,8 @@ void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 		m->kind == RG_M_RETRY || is_other_document(rules_of(w)->rehearsal, m) ||
 		(m->kind == RG_M_RESULT && (m->code == RG_O_REFUSED || m->code == RG_O_CHECK_FAILED)) ||
 		(m->kind == RG_M_ANSWERS && m->obstacles.len) ||
-		(m->kind == RG_M_INITED && m->v1_flag) || (m->kind == RG_M_SEARCH && m->code != RG_SEARCH_ABSENT))
+		(m->kind == RG_M_INITED && m->v1_flag) ||
+		(m->kind == RG_M_LOOKED && !(m->number & RG_LOOK_AT_ALL) && m->code != RG_SAW_NOTHING))
 		sim_rehearsal_disturbed(w, false);
 	else if (m->kind != RG_M_ALIVE && !m->position)
 		note_work(w);

@@ -27,6 +27,14 @@ bool rg_disks_are_free(const struct rg *rg, const struct rg_svc *s); /* no other
 /* rg_event_run.c */
 void rg_events_act(struct rg *rg);
 
+/* rg_handback.c */
+void rg_handback_act(struct rg *rg);
+/* Quorum or corosync is lost. In maintenance mode an operator may have started any service here, so all are stopped. */
+void rg_stop_all_unmanaged(struct rg *rg);
+bool rg_handback_holds_ready(const struct rg *rg); /* a second copy of a service may run here */
+void rg_handback_text(const struct rg *rg, struct clu_buf *ret); /* appends what else the end waits for */
+void rg_handback_settle(struct rg *rg); /* after a takeover: each service is kept as it runs, or stopped here once */
+
 /* rg_local.c */
 bool rg_first_stop_is_due(const struct rg_svc *s);
 void rg_local_act(struct rg *rg); /* brings this node's operations in line with the state */
@@ -65,14 +73,6 @@ unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other 
 
 /* rg_slots.c */
 void rg_slots_fill(struct rg *rg); /* runs what waits for its turn, as far as there is room */
-
-/* rg_survey.c */
-void rg_survey_act(struct rg *rg);
-/* Quorum or corosync is lost. In maintenance mode an operator may have started any service here, so all are stopped. */
-void rg_survey_cut_off(struct rg *rg);
-bool rg_survey_holds_ready(const struct rg *rg); /* a second copy of a service may run here */
-void rg_survey_text(const struct rg *rg, struct clu_buf *ret); /* appends what else the end waits for */
-void rg_survey_settle(struct rg *rg); /* after a takeover: each service is kept as it runs, or stopped here once */
 
 /* rg_watch.c */
 void rg_on_device(struct rg *rg, const struct clu_device *d);

@@ -108,6 +108,9 @@ void rg_definition_remove(struct rg *rg, const char *service);
 size_t rg_definition_header(const struct rg_definition_record *r, struct clu_buf *ret); /* returns its length */
 unsigned rg_definition_left_out(const struct clu_buf *header); /* resources that had no agent at the start */
 
+/* rg_handback.c */
+bool rg_handback_fears_second_copy(const struct rg *rg, const struct rg_svc *s); /* its first stop here has failed */
+
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 
@@ -120,7 +123,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree
 void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
 /* rg_look.c */
-uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to check */
+uint64_t rg_unchecked_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to look */
 void rg_look_plan(struct rg *rg, struct rg_svc *s, enum rg_look look); /* of an RG_OP_LOOK that has just begun */
 void rg_look_step_failed(struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
 void rg_look_end(struct rg *rg, struct rg_svc *s);
@@ -139,9 +142,6 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 uint64_t rg_slots_deadline(const struct rg *rg);
 /* This machine was short of something, and the program was not run. */
 void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, const struct clu_child_end *e);
-
-/* rg_survey.c */
-bool rg_survey_fears_second_copy(const struct rg *rg, const struct rg_svc *s); /* its first stop here has failed */
 
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */

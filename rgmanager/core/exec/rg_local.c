@@ -128,7 +128,7 @@ static bool must_stop_again(const struct rg *rg, const struct rg_svc *s)
 
 	for (unsigned k = 0; k < rg->cluster.claims.n && !holds; k++)
 		holds = rg_first_stop_missed(rg, s, &rg->cluster.claims.list[k]);
-	return (holds && !rg_may_be_active_on(s, rg->self)) || rg_survey_fears_second_copy(rg, s);
+	return (holds && !rg_may_be_active_on(s, rg->self)) || rg_handback_fears_second_copy(rg, s);
 }
 
 /* Heartbeats wake the core often enough. */
@@ -176,9 +176,9 @@ static void act(struct rg *rg, struct rg_svc *s)
 		l->op.first_stop = true;
 		rg_first_stop_add_probes(rg, s);
 		rg->inits++;
-	} else if (!emergency(rg) && rg->now_ms >= rg_search_deadline(rg, s)) {
-		rg_op_begin(rg, s, RG_OP_LOOK, s->search);
-		rg_look_plan(rg, s, RG_LOOK_SEARCH);
+	} else if (!emergency(rg) && rg->now_ms >= rg_unchecked_deadline(rg, s)) {
+		rg_op_begin(rg, s, RG_OP_LOOK, s->look);
+		rg_look_plan(rg, s, s->look & RG_LOOK_AT_ALL ? RG_LOOK_ALL : RG_LOOK_GUEST);
 	} else if (emergency(rg) || s->owner != rg->self) {
 		return;
 	} else if (s->state == RG_STARTING) {
@@ -198,7 +198,7 @@ static void act(struct rg *rg, struct rg_svc *s)
 /* Most services run elsewhere, and ask nothing of this node. */
 static bool concerns_us(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->owner == rg->self || s->search || s->local->active || s->local->op.kind || !s->local->inited;
+	return s->owner == rg->self || s->look || s->local->active || s->local->op.kind || !s->local->inited;
 }
 
 /*
@@ -212,7 +212,7 @@ static void follow_shutdown(struct rg *rg)
 	if (!me || !me->leaving)
 		return;
 	rg->stops_all = true;
-	rg_survey_cut_off(rg);
+	rg_stop_all_unmanaged(rg);
 }
 
 void rg_local_act(struct rg *rg)
@@ -261,9 +261,9 @@ uint64_t rg_local_deadline(const struct rg *rg)
 	for (unsigned i = 0, n = emergency(rg) ? 0 : rg->cluster.n_svcs; i < n; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!s->search && s->owner != rg->self)
+		if (!s->look && s->owner != rg->self)
 			continue;
-		due = !s->search || s->local->op.kind ? CLU_NEVER : rg_search_deadline(rg, s);
+		due = !s->look || s->local->op.kind ? CLU_NEVER : rg_unchecked_deadline(rg, s);
 		t = due && due < t ? due : t;
 		if (s->state != RG_STARTED || s->owner != rg->self || s->local->op.kind || s->flags & RG_FLAG_FROZEN ||
 			!s->local->active || s->local->failed_txn == s->txn)

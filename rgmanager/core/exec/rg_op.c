@@ -589,7 +589,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 		rg_op_run(rg, s);
 		return;
 	}
-	if (st.kind == RG_STEP_CHECK && !op->abort && op->look != RG_LOOK_SEARCH) {
+	if (st.kind == RG_STEP_CHECK && !op->abort && op->look != RG_LOOK_GUEST) {
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */
 		if (st.inst->suspected)

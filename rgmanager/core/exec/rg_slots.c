@@ -24,7 +24,7 @@ enum turn { TURN_STOP,
 
 static enum turn turn_of(const struct rg_op *op)
 {
-	if (op->kind == RG_OP_CHECK || (op->kind == RG_OP_LOOK && op->look != RG_LOOK_SEARCH))
+	if (op->kind == RG_OP_CHECK || (op->kind == RG_OP_LOOK && op->look != RG_LOOK_GUEST))
 		return TURN_CHECK;
 	return op->kind == RG_OP_STOP ? TURN_STOP : TURN_START;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "rg_machine_priv.h"
+#include "rg_v7.h"
 
 /* The end of a start ends what asked for it. */
 static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
@@ -66,7 +67,7 @@ static void stopped(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	/* The stop may have missed what an operator had started there. */
 	if (rg_obstacle_at(s, s->owner, RG_ACTIVE_THERE))
 		rg_plan_answers(rg, s);
-	if (rg_svc_follow(rg, s) || rg_search_after_stop(rg, s))
+	if (rg_svc_follow(rg, s) || rg_unchecked_after_stop(rg, s))
 		return;
 	rg_svc_next(rg, s);
 	s->keeps_node = keeps_node;
@@ -298,8 +299,8 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	case RG_M_LACKS:
 		rg_apply_lacks(rg, n, m);
 		break;
-	case RG_M_SEARCH:
-		rg_apply_search(rg, n, m);
+	case RG_M_LOOKED:
+		rg_apply_looked(rg, n, m);
 		break;
 	case RG_M_FAILBACK:
 		rg_apply_failback(rg, from, m);
@@ -311,8 +312,8 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from,
 			*m->why ? m->why : "a link is back that was down when its start failed");
 		break;
-	case RG_M_SURVEY:
-		rg_apply_survey(rg, n, m);
+	case RG_M_V7_SURVEY:
+		rg_v7_apply_survey(rg, n, m);
 		break;
 	case RG_M_ELAPSED:
 		rg_apply_elapsed(rg, m);

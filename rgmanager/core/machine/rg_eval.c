@@ -173,7 +173,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 	if (node && !rg_active_elsewhere(s, node))
 		clear_the_way(rg, s, node);
 	if (node && !is_active_elsewhere(rg, s, node) && !rg_start_waits(&rg->cluster, s, node, NULL) &&
-		!rg_search_before_start(rg, s, node))
+		!rg_unchecked_before_start(rg, s, node))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
@@ -498,7 +498,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	const struct rg_policy *p = s->policy;
 	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
-	rg_search_advance(rg, s);
+	rg_sightings_advance(rg, s);
 	if (s->planned && (s->state == RG_STARTED || s->state == RG_STARTING))
 		(void)rg_answers_are_fresh(rg, s);
 	if (s->fence_due)
@@ -563,11 +563,11 @@ void rg_evaluate(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		/* A finished round or search is good for this moment only. */
+		/* A finished round is good for this moment only. */
 		if (s->round && !rg_round_laggard(&rg->cluster, s->round))
 			s->round = 0;
-		if (s->search && !s->search_wait.n)
-			s->search = 0;
+		if (s->look || rg->cluster.maintenance)
+			rg_sightings_renew(&rg->cluster, s);
 		rg_decision_derive(rg, s);
 	}
 	rg_elections_advance(rg);

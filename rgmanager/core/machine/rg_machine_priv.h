@@ -80,7 +80,6 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 /* rg_maintenance.c */
 void rg_maintenance_advance(struct rg *rg);
 void rg_survey_again(struct rg *rg); /* what the members have reported may be outdated */
-void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 
 /* rg_migrate.c */
 bool rg_migrates_unasked(const struct rg_svc *s);
@@ -106,11 +105,12 @@ void rg_count_quorum(struct rg *rg);
 /* rg_renamed.c */
 void rg_rename_services(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 
-/* rg_search.c */
-bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid); /* true: the start waits for a search */
-bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
-void rg_search_advance(struct rg *rg, struct rg_svc *s);
-void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+/* rg_sighting.c */
+bool rg_unchecked_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid); /* true: the start waits for the members */
+bool rg_unchecked_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
+void rg_sightings_advance(struct rg *rg, struct rg_svc *s); /* before the service is evaluated */
+void rg_sightings_renew(const struct rg_cluster *c, struct rg_svc *s); /* after all were */
+void rg_apply_looked(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
 
 /* rg_stop_failure.c */
 void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck); /* it has just failed there */

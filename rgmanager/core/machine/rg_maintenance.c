@@ -3,7 +3,8 @@
  * Maintenance mode. It is a setting of cluster.conf, which a node that was off waits for (rg_conf_wait()).
  *
  *     ON         <rm maintenance="1">: every service is frozen, and a member that joins stops nothing
- *     SURVEY     the attribute is gone: when each node is a member or is fenced, each member checks all services (rg_survey.c)
+ *     SURVEY     the attribute is gone: each member gets an unchecked entry for each service (rg_sighting.c), and
+ *                looks when each node is a member or is fenced
  *     TAKEOVER   a service belongs to the node where it runs whole; each member stops all others once, and is ready again
  *
  * A change of members or of cluster.conf begins the survey anew. The services carry the ordinary frozen flag and stand in
@@ -19,16 +20,6 @@ static void enter(struct rg *rg, enum rg_maintenance phase, const char *why)
 		rg_maintenance_name(phase), why, NULL);
 	c->maintenance = phase;
 	rg->decisions.stale = true;
-}
-
-static void forget_survey(struct rg_cluster *c)
-{
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		c->nodes[i].surveyed = c->nodes[i].known_off = false;
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		c->svcs[i]->found_at.n = 0;
-		c->svcs[i]->in_doubt = false;
-	}
 }
 
 void rg_survey_again(struct rg *rg)
@@ -67,7 +58,8 @@ static void freeze(struct rg *rg, struct rg_svc *s)
 	} else if (!s->gone && !rg_state_active(s->state) && s->state != RG_FAILED) {
 		(void)rg_decision_holds(rg, s);
 		rg_svc_set_frozen(s, true);
-		s->search = s->search_wait.n = 0;
+		if (rg_guest_unchecked_on(s))
+			rg_ledger_forget(s, 0, RG_SIGHTINGS);
 		rg_svc_answer_frozen(rg, s);
 	}
 }
@@ -76,23 +68,14 @@ static void freeze(struct rg *rg, struct rg_svc *s)
 static uint32_t keeper_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_node *owner = s->state == RG_STARTED ? rg_node_find(c, s->owner) : NULL;
-	uint32_t last = 0;
-	unsigned n = 0;
+	const struct rg_ids seen = rg_ledger_nodes(s, 1u << RG_SEEN);
 
 	if (s->state == RG_FAILED || (rg_state_active(s->state) && !owner) || (s->decision.disabled.on && !owner))
 		return 0;
-	for (unsigned i = 0; i < c->n_nodes; i++) {
-		if (!c->nodes[i].present || !rg_ids_has(&s->found_at, c->nodes[i].nodeid))
-			continue;
-		if (owner == &c->nodes[i])
-			return s->owner;
-		last = c->nodes[i].nodeid;
-		n++;
-	}
-	if (n == 1)
-		return last;
+	if (seen.n == 1)
+		return seen.id[0];
 	/* What is in doubt is left to its regular checks and its recovery policy. */
-	return owner && owner->present && (s->decision.frozen.on || s->in_doubt) ? s->owner : 0;
+	return owner && owner->present && (s->decision.frozen.on || rg_ledger_has(s, s->owner, RG_SIGHTINGS)) ? s->owner : 0;
 }
 
 /* An owner that is not the keeper gives the service up with its RG_M_READY, after it has stopped it. */
@@ -139,7 +122,8 @@ static void end(struct rg *rg)
 	struct rg_cluster *c = &rg->cluster;
 
 	enter(rg, RG_MAINT_OFF, "the services are managed again");
-	forget_survey(c);
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].surveyed = c->nodes[i].known_off = false;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];
 
@@ -183,32 +167,4 @@ void rg_maintenance_advance(struct rg *rg)
 		begin_takeover(rg);
 	else if (c->maintenance == RG_MAINT_TAKEOVER && !rg_maintenance_laggard(c))
 		end(rg);
-}
-
-void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
-{
-	struct rg_cluster *c = &rg->cluster;
-
-	if (c->maintenance != RG_MAINT_SURVEY || m->number != c->survey) {
-		rg->stats.stale_results++;
-		return;
-	}
-	n->surveyed = true;
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		rg_ids_del(&c->svcs[i]->found_at, n->nodeid);
-		if (c->svcs[i]->owner == n->nodeid)
-			c->svcs[i]->in_doubt = false;
-	}
-	for (size_t i = 0; i < m->n_failed; i++) {
-		struct rg_svc *s = rg_svc_find(c, m->failed[i]);
-
-		if (s && !s->gone && s->owner == n->nodeid)
-			s->in_doubt = true;
-	}
-	for (size_t i = 0; i < m->n_inherits; i++) {
-		struct rg_svc *s = rg_svc_find(c, m->inherits[i]);
-
-		if (s && !s->gone)
-			rg_ids_add(&s->found_at, n->nodeid);
-	}
 }

@@ -11,7 +11,7 @@
 #define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
 
 /* What has the same name and meaning in the state and in a snapshot. */
-#define CLUSTER_FIELDS(F) F(view_no), F(quorate), F(locked), F(drains), F(go), F(searches), F(survey), F(round)
+#define CLUSTER_FIELDS(F) F(view_no), F(quorate), F(locked), F(drains), F(go), F(survey), F(round)
 #define NODE_FIELDS(F)                                                                                                        \
 	F(nodeid), F(present), F(ready), F(leaving), F(quorum), F(confirmed), F(lost), F(lost_how), F(lost_us), F(told),      \
 		F(fenced_here), F(left_behind), F(fence_seq), F(drained), F(failing), F(wavering), F(surveyed), F(known_off), \
@@ -19,9 +19,8 @@
 #define SERVICE_FIELDS(F)                                                                                                  \
 	F(state), F(owner), F(last_owner), F(restarts), F(transition_us), F(flags), F(txn), F(want), F(target), F(moving), \
 		F(req_node), F(req_ticket), F(req_verb), F(armed), F(was_unmanaged), F(disk_since), F(gone), F(noted),     \
-		F(search), F(ran_complete), F(in_doubt), F(failures), F(paused), F(fence_at), F(fence_due), F(planned),    \
-		F(round), F(keeps_node)
-#define SERVICE_SETS(F) F(tried), F(init_wait), F(late), F(search_wait), F(found_at)
+		F(ran_complete), F(failures), F(paused), F(fence_at), F(fence_due), F(planned), F(round), F(keeps_node)
+#define SERVICE_SETS(F) F(tried), F(init_wait), F(late)
 
 #define SAVE_SET(name) dst->name = (uint32_t *)src->name.id, dst->n_##name = src->name.n
 #define LOAD_SET(name) ids_load(&dst->name, src->name, src->n_##name)
@@ -55,6 +54,7 @@ static void svc_save(const struct rg *rg, const struct rg_svc *src, struct rg_to
 	dst->why = (char *)src->why;
 	dst->home = rg_wire_home(src);
 	dst->asked = src->req_asked;
+	dst->search = src->look;
 	dst->holding_nodes = (uint32_t *)src->holdings.nodeid;
 	dst->holding_certainties = (uint32_t *)src->holdings.certainty;
 	dst->n_holding_nodes = dst->n_holding_certainties = rg_has(&rg->cluster, RG_F_LEDGER) ? src->holdings.n : 0;
@@ -99,6 +99,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.required_version = src->required_version;
 	snap.maintenance = src->maintenance;
 	snap.version = src->version;
+	snap.searches = src->looks;
 	if (src->rm)
 		snap.document.data = (uint8_t *)clu_conf_bytes(src->rm->conf, &snap.document.len);
 	snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
@@ -154,13 +155,14 @@ static void svc_load(struct rg *rg, struct rg_svc *dst, const Hawser__RgServiceS
 	dst->state = src->state >= RG_STOPPED && src->state <= RG_DISABLED ? dst->state : RG_STOPPED;
 	dst->req_verb = src->req_verb < RG_NVERBS ? dst->req_verb : RG_V_NONE;
 	dst->req_asked = src->asked;
+	dst->look = src->search;
 	rg_svc_want(dst, src->want < RG_NWANTS ? dst->want : RG_W_RECOVER);
 	rg_svc_arm(dst, src->armed);
 	rg_wire_take_home(dst, src->home);
 	snprintf(dst->why, sizeof(dst->why), "%s", src->why);
 	needs_load(dst, RG_NEED_DEPEND, src->needed_depend, src->n_needed_depend);
 	needs_load(dst, RG_NEED_WITH, src->needed_with, src->n_needed_with);
-	for (h->n = 0; h->n < src->n_holding_nodes && h->n < src->n_holding_certainties && h->n < RG_MAX_NODES; h->n++) {
+	for (h->n = 0; h->n < src->n_holding_nodes && h->n < src->n_holding_certainties && h->n < RG_MAX_HOLDINGS; h->n++) {
 		uint32_t certainty = src->holding_certainties[h->n];
 
 		h->nodeid[h->n] = src->holding_nodes[h->n];
@@ -250,6 +252,7 @@ static int cluster_load(struct rg *rg, const Hawser__RgSnapshot *src)
 	rg_recount(rg);
 	CLUSTER_FIELDS(RG_COPY_FIELD);
 	dst->maintenance = dst->rm ? (enum rg_maintenance)src->maintenance : RG_MAINT_OFF;
+	dst->looks = src->searches;
 	rg->record.count_ms = 0;
 	rg->recoveries_due = true;
 	r = rg_decisions_merge(rg, &src->decisions, true);

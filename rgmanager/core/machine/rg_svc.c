@@ -148,7 +148,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	rg_tree_free(s->local->tree);
 	rg_tree_free(s->local->next);
 	clu_conf_unref(s->local->recorded_conf);
-	clu_buf_free(&s->local->search_fault);
+	clu_buf_free(&s->local->look_fault);
 	clu_buf_free(&s->local->refusal);
 	clu_buf_free(&s->local->agent_words);
 	clu_buf_free(&s->local->fault);
@@ -250,7 +250,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	s->fence_at = 0;
 	if (s->req_verb || state == RG_DISABLED)
 		s->failures = 0;
-	s->search = s->search_wait.n = 0;
+	s->look = 0;
+	rg_ledger_forget(s, 0, 1u << RG_UNCHECKED);
 	if (event == RG_E_START || event == RG_E_OWNER_LOST)
 		s->was_unmanaged = false;
 	count(rg, s, 1);

@@ -5,6 +5,7 @@
 
 #include "clu_core.h"
 #include "rg_history.h"
+#include "rg_message.h"
 #include "rg_tally.h"
 #include "rg_tree.h"
 
@@ -24,8 +25,8 @@ enum rg_op_kind { RG_OP_NONE,
 enum rg_look {
 	RG_LOOK_FROZEN, /* a new daemon, in place of the first stop of a service that was left running */
 	RG_LOOK_NEW_GUEST, /* in place of the first stop of a guest that cluster.conf has gained */
-	RG_LOOK_SEARCH, /* rg_search.c; txn is the number of the search */
-	RG_LOOK_SURVEY, /* the end of maintenance mode; txn is the number of the survey */
+	RG_LOOK_GUEST, /* for an unchecked entry in the ledger; txn is rg_svc.look */
+	RG_LOOK_ALL, /* the same, at the end of maintenance mode */
 };
 
 /* One operation on this node's agents: a list of steps, one program at a time. */
@@ -44,7 +45,7 @@ struct rg_op {
 	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
 	enum rg_look look;
-	bool found; /* LOOK: a check has passed, or timed out in a survey */
+	bool found; /* LOOK: a check has passed, or has timed out in RG_LOOK_ALL */
 	bool stuck; /* STOP: a resource that had been started did not stop. CHECK: the failed one asks for fencing */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
@@ -73,7 +74,7 @@ struct rg_retry {
 	uint64_t not_before_ms;
 };
 
-/* What the end of maintenance mode has decided for this node; rg_survey_settle() carries it out. */
+/* What the end of maintenance mode has decided for this node; rg_handback_settle() carries it out. */
 enum rg_settle {
 	RG_SETTLE_NONE,
 	RG_SETTLE_KEEP,
@@ -112,8 +113,6 @@ struct rg_local {
 	bool rebuild; /* a configuration came while an operation used the trees */
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
-	uint64_t surveyed; /* number of the last survey for which it was checked here ... */
-	bool runs_whole, in_doubt; /* ... and the result */
 	enum rg_settle settle;
 	bool next_may_run; /* it was taken over after maintenance, and `next` has not been applied since */
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
@@ -131,9 +130,11 @@ struct rg_local {
 	bool never_started; /* since its last start began here, a resource has failed to start, or to stop without a start */
 	uint64_t timed_txn, timer_ms; /* the transition that rg_recovery_report.c times, and when that time is over */
 	uint64_t failback_window; /* number of the window in which this node last asked for a failback */
-	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
+	uint64_t failback_asked_ms; /* when it last asked for the checks before that */
+	uint64_t looked, look_again_ms; /* the last rg_svc.look that this node has answered; when it answers again */
+	enum rg_saw saw; /* that answer */
 	/* Texts that few services have are allocated: a node that joins makes all these records in one step. */
-	struct clu_buf search_fault; /* why a member cannot answer the present search */
+	struct clu_buf look_fault; /* why a member cannot answer for its unchecked entry */
 	struct rg_obstacle *tracked; /* rg_set_tracked(); NULL: none */
 	struct clu_buf refusal; /* why a resource does not accept `next` */
 	struct clu_buf agent_words; /* the last line of op.agent_end */

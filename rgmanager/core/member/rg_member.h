@@ -131,6 +131,7 @@ struct rg {
 	struct clu_conf *recorded_conf; /* the last one given to RG_DEVICE_DOCUMENT; held */
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
 	bool saw_work; /* it has been in a group that places services; such a group knows where they run */
+	bool may_look_at_all; /* nothing holds the end of maintenance mode up */
 	uint64_t survey_sent, stop_again_ms;
 	struct clu_lost tracker;
 	Hawser__FencedNews *fence; /* newest word */

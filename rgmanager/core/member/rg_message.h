@@ -20,11 +20,11 @@ enum rg_msg_kind {
 	RG_M_KEPT, /* what this node leaves running stands on the sender's disk */
 	RG_M_LACKS, /* services that the sender cannot run for want of an agent (rg_lack.c) */
 	RG_M_ALIVE, /* the sender's loop goes round (rg_alive.c) */
-	RG_M_SEARCH, /* whether a guest runs on the sender (code: enum rg_search_answer) */
+	RG_M_LOOKED, /* the sender's answer for its unchecked entry in the ledger (code: enum rg_saw) */
 	RG_M_FAILBACK, /* by the owner's clock the failback window of a service is open (rg_failback.c) */
 	RG_M_PROBE, /* the sender's verdict of a probe; code: enum rg_probe_code (rg_probe_run.c) */
 	RG_M_RETRY, /* what kept the sender from starting the service has changed (rg_retry.c) */
-	RG_M_SURVEY, /* which services run whole on the sender (rg_survey.c) */
+	RG_M_V7_SURVEY, /* RG_M_LOOKED for all services at once (rg_v7_survey.c) */
 	RG_M_ELAPSED, /* by the sender's clock the pause of a service is over, or its run is stable (rg_pause.c) */
 	RG_M_CLAIMS, /* what the sender may have active by an earlier cluster.conf (rg_claims_report.c) */
 	RG_M_APPLIED, /* has each service taken its new definition? The question, or the sender's answer (rg_applied.c) */
@@ -46,9 +46,9 @@ enum rg_probe_code { RG_P_FAILS = 1,
 	RG_P_ID_SHIFT = 2, /* enum rg_probe_id is above the flags */
 };
 
-enum rg_search_answer { RG_SEARCH_ABSENT,
-	RG_SEARCH_FOUND,
-	RG_SEARCH_UNKNOWN };
+enum rg_saw { RG_SAW_NOTHING,
+	RG_SAW_ALL,
+	RG_SAW_UNCLEAR };
 
 enum rg_outcome {
 	RG_O_STARTED,

@@ -61,7 +61,7 @@ const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg
 		const struct rg_svc *o = c->svcs[i];
 		uint32_t wanted;
 
-		if (!o->search_wait.n || (o->state != RG_STOPPED && o->state != RG_RECOVERING) || !rank_of(o) ||
+		if (!rg_guest_unchecked_on(o) || (o->state != RG_STOPPED && o->state != RG_RECOVERING) || !rank_of(o) ||
 			rank_of(o) >= rank_of(s))
 			continue;
 		wanted = rg_choose(c, o, NULL, NULL);

@@ -80,7 +80,7 @@ bool rg_copy_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct c
 void rg_describe_copy(const struct rg_cluster *c, const struct rg_svc *replica, Hawser__RgServiceInfo *ret);
 
 /* rg_rank.c */
-/* The guest of a better rank that will start on that node when its search ends; NULL: none. */
+/* The guest of a better rank that will start on that node when the members have looked for it; NULL: none. */
 const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
 /* rg_unhealthy.c */

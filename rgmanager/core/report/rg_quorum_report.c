@@ -37,7 +37,7 @@ static void follow_quorum(struct rg *rg)
 	if (was && !rg->local_quorate) {
 		rg->ready_sent = false;
 		repeat_failed_first_stops(rg);
-		rg_survey_cut_off(rg);
+		rg_stop_all_unmanaged(rg);
 		clu_out_note(rg->out, CLU_CRIT, "rg.quorum", "cluster", "quorate", "inquorate",
 			rg->evicted ? "the other nodes had lost this one: every service on this node is stopped"
 				    : "quorum dissolved: every service on this node is stopped",

@@ -229,7 +229,7 @@ void rg_say_ready(struct rg *rg)
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_probes_pending(rg) || rg->answers_under_way || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) ||
+		rg_handback_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) ||
 		waits_for_decisions(rg))
 		return;
 	m.version = rg->cluster.version;

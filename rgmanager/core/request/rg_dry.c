@@ -238,28 +238,33 @@ struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid)
 /* Each member that the phase waits for answers: it runs what it owns, and nothing else. */
 static bool members_answer(struct rg *c, char **names)
 {
-	bool survey = c->cluster.maintenance == RG_MAINT_SURVEY, any = false;
+	bool survey = c->cluster.maintenance == RG_MAINT_SURVEY;
 	struct clu_buf held = CLU_BUF_INIT;
 	bool may = survey ? rg_survey_may_run(&c->cluster) : c->cluster.maintenance == RG_MAINT_TAKEOVER;
 
-	rg_survey_text(c, &held);
-	for (unsigned k = 0; k < c->cluster.n_nodes && may && !held.len; k++) {
-		const struct rg_node *n = &c->cluster.nodes[k];
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	rg_handback_text(c, &held);
+	may = may && !held.len;
+	clu_buf_free(&held);
+	for (struct rg_node *n = c->cluster.nodes; may && n < c->cluster.nodes + c->cluster.n_nodes; n++) {
+		Hawser__RgMessage m = rg_message(RG_M_READY, NULL);
 
-		if (!n->present || (survey ? n->surveyed : n->ready))
-			continue;
-		m.kind = survey ? RG_M_SURVEY : RG_M_READY;
 		m.version = c->cluster.version;
 		m.number = c->cluster.survey;
 		m.inherits = names;
-		for (unsigned i = 0; i < c->cluster.n_svcs; i++)
-			if (c->cluster.svcs[i]->state == RG_STARTED && c->cluster.svcs[i]->owner == n->nodeid)
-				names[m.n_inherits++] = c->cluster.svcs[i]->name;
-		any = rg_apply(c, n->nodeid, &m) || any;
+		for (unsigned i = 0; i < c->cluster.n_svcs && n->present; i++) {
+			struct rg_svc *s = c->cluster.svcs[i];
+			bool runs = s->state == RG_STARTED && s->owner == n->nodeid;
+
+			if (survey && rg_ledger_has(s, n->nodeid, 1u << RG_UNCHECKED))
+				rg_ledger_sight(s, n->nodeid, runs ? RG_SEEN : RG_NO_ENTRY);
+			if (runs)
+				names[m.n_inherits++] = s->name;
+		}
+		n->surveyed = survey && n->present;
+		if (!survey && n->present && !n->ready)
+			(void)rg_apply(c, n->nodeid, &m);
 	}
-	clu_buf_free(&held);
-	return any;
+	return may;
 }
 
 static void reply_maintenance(struct rg *rg, const struct rg *c, uint64_t client, bool on)
@@ -276,7 +281,7 @@ static void reply_maintenance(struct rg *rg, const struct rg *c, uint64_t client
 		a.code = RG_EAGAIN;
 		clu_buf_str(&why, "clustat would show: Maintenance: ");
 		rg_maintenance_text(&c->cluster, &why);
-		rg_survey_text(c, &why);
+		rg_handback_text(c, &why);
 	}
 	a.why = (char *)clu_buf_text(&why);
 	rg_history_reply(rg, c, NULL, client, &a);

@@ -27,9 +27,7 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 		s->restarts, s->flags, s->txn, s->want, s->target, s->moving, rg_wire_home(s), s->armed, s->gone, s->req_verb);
 	dump_ids(b, "tried", &s->tried);
 	dump_ids(b, "init_wait", &s->init_wait);
-	dump_ids(b, "found_at", &s->found_at);
 	dump_ids(b, "late", &s->late);
-	dump_ids(b, "search_wait", &s->search_wait);
 	if (s->failures)
 		clu_buf_printf(b, " failures=%u paused=%d", s->failures, s->paused);
 	if (s->fence_at)
@@ -52,9 +50,9 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 		l->active, l->inited, l->stop_failed, l->op.kind, l->op.at, l->op.plan.n, l->op.child, clu_buf_text(&l->fault));
 }
 
-static void dump_entry(struct rg_entry e, struct clu_buf *b)
+static void dump_entry(const char *identity, uint32_t nodeid, const char *svc, enum rg_certainty certainty, struct clu_buf *b)
 {
-	clu_buf_printf(b, "ledger %s node=%u service=%s %s\n", e.identity, e.nodeid, e.svc, rg_certainty_name(e.certainty));
+	clu_buf_printf(b, "ledger %s node=%u service=%s %s\n", identity, nodeid, svc, rg_certainty_name(certainty));
 }
 
 static void dump_ledger(const struct rg_cluster *c, struct clu_buf *b)
@@ -65,10 +63,11 @@ static void dump_ledger(const struct rg_cluster *c, struct clu_buf *b)
 
 		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 			for (unsigned n = 0; n < s->holdings.n && (i->identity || i == tree); n++)
-				dump_entry(rg_ledger_entry(s, s->holdings.nodeid[n], i->identity ? i->identity : s->name), b);
+				dump_entry(i->identity ? i->identity : s->name, s->holdings.nodeid[n], s->name,
+					s->holdings.certainty[n], b);
 	}
 	for (unsigned k = 0; k < c->claims.n; k++)
-		dump_entry(c->claims.list[k], b);
+		dump_entry(c->claims.list[k].identity, c->claims.list[k].nodeid, c->claims.list[k].svc, RG_CLAIMED, b);
 }
 
 void rg_dump(const void *core, struct clu_buf *ret)
@@ -237,7 +236,7 @@ void rg_status(struct rg *rg, uint64_t client)
 	st.quorate = rg->local_quorate;
 	st.locked = rg->cluster.locked;
 	rg_maintenance_text(&rg->cluster, &maintenance);
-	rg_survey_text(rg, &maintenance);
+	rg_handback_text(rg, &maintenance);
 	st.maintenance = (char *)clu_buf_text(&maintenance);
 	st.ring_seq = rg->quorum_ring.seq;
 	st.joined = rg_takes_part(rg_node_find(&rg->cluster, rg->self));

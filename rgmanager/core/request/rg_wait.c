@@ -14,18 +14,18 @@ const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
 	return rg_lack_at(s, s->owner);
 }
 
-static bool waits_for_search(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait)
+static bool waits_for_look(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait)
 {
-	if (!s->search_wait.n)
+	if (!rg_guest_unchecked_on(s))
 		return false;
 	if (s->policy && !s->policy->has_guest) {
-		clu_buf_printf(wait, "the other nodes to have none of its disks mounted%s%s", s->local->search_fault.len ? "; " : "",
-			clu_buf_text(&s->local->search_fault));
+		clu_buf_printf(wait, "the other nodes to have none of its disks mounted%s%s", s->local->look_fault.len ? "; " : "",
+			clu_buf_text(&s->local->look_fault));
 		return true;
 	}
-	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, s->search_wait.id[0]));
-	if (s->local->search_fault.len)
-		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault.data);
+	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, rg_guest_unchecked_on(s)));
+	if (s->local->look_fault.len)
+		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->look_fault.data);
 	return true;
 }
 
@@ -259,7 +259,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	}
 	clu_buf_free(&why_not);
-	if (waits_for_search(rg, s, wait) || waits_for_operator(rg, s, wait, remedy))
+	if (waits_for_look(rg, s, wait) || waits_for_operator(rg, s, wait, remedy))
 		return true;
 	if (rg_slow_text(rg, s, wait)) {
 		if (s->state == RG_STARTING)

@@ -15,6 +15,7 @@
 #define RG_COPY_FIELD(name) dst->name = src->name
 
 #define RG_MAX_NODES CLU_MAX_NODES
+#define RG_LOOK_AT_ALL (UINT64_C(1) << 63) /* in rg_svc.look, with rg_cluster.survey: not only at guests */
 #define RG_WHY_MAX 600
 #define RG_REASON_MAX 200 /* bytes of an operator's reason */
 
@@ -81,7 +82,7 @@ struct rg_node {
 	bool answers; /* it makes preflight checks, so planned starts wait for it (rg_answers.c) */
 	bool checked; /* its answers are for the cluster.conf in force ... */
 	uint64_t round; /* ... and from a check that began after this round */
-	bool surveyed; /* it has answered the present survey */
+	bool surveyed; /* COMPAT: it has answered for all services at once (rg_v7_survey.c) */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
 };
@@ -123,7 +124,7 @@ struct rg_svc {
 	const struct rg_policy *policy; /* of the document in force; NULL: not in it */
 	struct rg_local *local; /* this node's own record; opaque here and in placement */
 	struct rg_sync *sync; /* rg_sync.h; NULL: it is not the primary role of a replicated service */
-	uint64_t search; /* number of the search for its guest that is under way; 0: none */
+	uint64_t look; /* the number under which nodes answer for its unchecked entries; 0: none */
 	uint64_t txn; /* grows with every transition */
 	uint32_t flags;
 	bool gone; /* not in cluster.conf any more */
@@ -161,9 +162,6 @@ struct rg_svc {
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	bool was_unmanaged; /* an operator may have mounted its disks since its last start */
-	struct rg_ids search_wait; /* members that have not answered the search */
-	struct rg_ids found_at; /* nodes whose last survey found it running whole */
-	bool in_doubt; /* its owner's last survey found a part of it, or a check timed out */
 	char needed[RG_NNEEDS][RG_NAME_MAX]; /* by an earlier cluster.conf, since its start; "": nothing */
 	uint64_t disk_since; /* the last update that gave it a disk; 0: none did */
 	struct rg_decision decision;
@@ -184,10 +182,10 @@ struct rg_cluster {
 	bool quorate; /* the last that was said; see rg_may_start */
 	bool locked, go;
 	uint32_t required_version; /* of the protocol: rm is read for it, and older members cannot follow; 0: any */
-	uint64_t searches; /* number of the last one */
+	uint64_t looks; /* number of the last one for a guest */
 	uint64_t round; /* the last one for which answers were asked */
 	enum rg_maintenance maintenance;
-	uint64_t survey; /* number of the last one */
+	uint64_t survey; /* grows whenever the phase RG_MAINT_SURVEY begins anew */
 	uint32_t group_version; /* of the protocol; rules ask rg_has() */
 };
 
@@ -211,7 +209,7 @@ bool rg_maintenance_asked(const struct rg_cluster *c); /* by cluster.conf */
 bool rg_hands_off(const struct rg_cluster *c); /* no member makes its first stops, or gets ready */
 bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n); /* services may run there unseen */
 bool rg_survey_may_run(const struct rg_cluster *c); /* no node is missed, and no service is on its way */
-void rg_survey_invalidate(struct rg_cluster *c); /* the members must answer a survey that is under way again */
+void rg_survey_invalidate(struct rg_cluster *c); /* what the members have seen no longer counts */
 const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c); /* a member that the phase waits for; NULL: none */
 bool rg_maintenance_is_steady(const struct rg_cluster *c); /* it is on, and no service is on its way */
 void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret); /* for clustat; nothing when it is off */
@@ -229,6 +227,12 @@ static inline bool rg_is_failed(const struct rg_svc *s)
 static inline bool rg_is_left_alone(const struct rg_svc *s)
 {
 	return s->flags & RG_FLAG_FROZEN && s->state == RG_STARTED;
+}
+
+/* A node that is still to look for the service's guest; 0: none. */
+static inline uint32_t rg_guest_unchecked_on(const struct rg_svc *s)
+{
+	return s->look && !(s->look & RG_LOOK_AT_ALL) ? rg_ledger_first(s, 1u << RG_UNCHECKED, 0) : 0;
 }
 
 int rg_svc_compare(const void *a, const void *b); /* the order of by_name */

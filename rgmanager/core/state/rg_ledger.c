@@ -25,17 +25,17 @@ static const struct rule {
 	[RG_L_FORCE] = { { IS(OWNED), RG_NO_ENTRY }, { IS(UNCERTAIN), RG_WAIVED } },
 };
 
-static enum rg_certainty certainty_on(const struct rg_svc *s, uint32_t nodeid)
+static enum rg_certainty certainty_on(const struct rg_svc *s, uint32_t nodeid, unsigned set)
 {
 	for (unsigned i = 0; i < s->holdings.n; i++)
-		if (s->holdings.nodeid[i] == nodeid)
+		if (s->holdings.nodeid[i] == nodeid && set >> s->holdings.certainty[i] & 1)
 			return s->holdings.certainty[i];
 	return RG_NO_ENTRY;
 }
 
 static void append(struct rg_holdings *h, uint32_t nodeid, enum rg_certainty certainty)
 {
-	if (!certainty || h->n == CLU_MAX_NODES)
+	if (!certainty || h->n == RG_MAX_HOLDINGS)
 		return;
 	h->nodeid[h->n] = nodeid;
 	h->certainty[h->n++] = certainty;
@@ -44,7 +44,7 @@ static void append(struct rg_holdings *h, uint32_t nodeid, enum rg_certainty cer
 void rg_ledger_apply(struct rg_svc *s, uint32_t nodeid, enum rg_ledger_event event)
 {
 	struct rg_holdings *h = &s->holdings;
-	const unsigned was = 1u << certainty_on(s, nodeid), n = h->n;
+	const unsigned was = 1u << certainty_on(s, nodeid, ~RG_SIGHTINGS), n = h->n;
 	const struct rule *r = &rules[event][rules[event][0].from & was ? 0 : 1];
 	const bool keeps_place = was & RG_UNATTENDED;
 
@@ -52,7 +52,7 @@ void rg_ledger_apply(struct rg_svc *s, uint32_t nodeid, enum rg_ledger_event eve
 		return;
 	h->n = 0;
 	for (unsigned i = 0; i < n; i++)
-		if (h->nodeid[i] != nodeid)
+		if (h->nodeid[i] != nodeid || RG_SIGHTINGS >> h->certainty[i] & 1)
 			append(h, h->nodeid[i], h->certainty[i]);
 		else if (keeps_place)
 			append(h, nodeid, r->to);
@@ -60,9 +60,26 @@ void rg_ledger_apply(struct rg_svc *s, uint32_t nodeid, enum rg_ledger_event eve
 		append(h, nodeid, r->to);
 }
 
+void rg_ledger_forget(struct rg_svc *s, uint32_t nodeid, unsigned sightings)
+{
+	struct rg_holdings *h = &s->holdings;
+	const unsigned n = h->n;
+
+	h->n = 0;
+	for (unsigned i = 0; i < n; i++)
+		if ((nodeid && h->nodeid[i] != nodeid) || !(sightings >> h->certainty[i] & 1))
+			append(h, h->nodeid[i], h->certainty[i]);
+}
+
+void rg_ledger_sight(struct rg_svc *s, uint32_t nodeid, enum rg_certainty sighting)
+{
+	rg_ledger_forget(s, nodeid, RG_SIGHTINGS);
+	append(&s->holdings, nodeid, sighting);
+}
+
 bool rg_ledger_has(const struct rg_svc *s, uint32_t nodeid, unsigned set)
 {
-	return set >> certainty_on(s, nodeid) & 1;
+	return certainty_on(s, nodeid, set) != RG_NO_ENTRY;
 }
 
 uint32_t rg_ledger_first(const struct rg_svc *s, unsigned set, uint32_t except)
@@ -77,7 +94,7 @@ struct rg_ids rg_ledger_nodes(const struct rg_svc *s, unsigned set)
 {
 	struct rg_ids nodes = { 0 };
 
-	for (unsigned i = 0; i < s->holdings.n; i++)
+	for (unsigned i = 0; i < s->holdings.n && nodes.n < CLU_MAX_NODES; i++)
 		if (set >> s->holdings.certainty[i] & 1)
 			nodes.id[nodes.n++] = s->holdings.nodeid[i];
 	return nodes;
@@ -85,7 +102,7 @@ struct rg_ids rg_ledger_nodes(const struct rg_svc *s, unsigned set)
 
 struct rg_entry rg_ledger_entry(const struct rg_svc *s, uint32_t nodeid, const char *identity)
 {
-	struct rg_entry e = { .nodeid = nodeid, .certainty = certainty_on(s, nodeid) };
+	struct rg_entry e = { .nodeid = nodeid, .certainty = certainty_on(s, nodeid, ~RG_SIGHTINGS) };
 
 	snprintf(e.identity, sizeof(e.identity), "%s", identity);
 	memcpy(e.svc, s->name, sizeof(e.svc));
@@ -95,7 +112,7 @@ struct rg_entry rg_ledger_entry(const struct rg_svc *s, uint32_t nodeid, const c
 const char *rg_certainty_name(enum rg_certainty certainty)
 {
 	static const char *const names[RG_NCERTAINTIES] = { "none", "owned", "uncertain", "unstopped", "recorded", "claimed",
-		"cleared", "waived" };
+		"cleared", "waived", "unchecked", "seen", "seen-in-part" };
 
 	return names[certainty];
 }

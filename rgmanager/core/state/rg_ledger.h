@@ -5,6 +5,8 @@
  *
  * The entries of one service on one node change together, so they are stored as one holding. It stands for all resources of
  * the definition in force. When an update takes a resource out of that definition, its entry stays behind by itself, as a claim.
+ *
+ * What an operator starts has no holding. Where that must be known, a node gets a second entry, a sighting (rg_sighting.c).
  */
 #ifndef RG_LEDGER_H
 #define RG_LEDGER_H
@@ -23,6 +25,10 @@ enum rg_certainty {
 	/* These are released, and stay for the operator. */
 	RG_CLEARED, /* it is down, but the failed service still needs its disable */
 	RG_WAIVED, /* it was released by force */
+	/* Sightings. */
+	RG_UNCHECKED, /* it may have been started there by hand, and the node is to look */
+	RG_SEEN, /* it runs there with all its resources */
+	RG_SEEN_IN_PART, /* on its owner: a part runs, or a check has timed out */
 	RG_NCERTAINTIES
 };
 
@@ -42,6 +48,7 @@ enum rg_ledger_event {
 #define RG_HOLDS (1u << RG_OWNED | 1u << RG_UNCERTAIN | 1u << RG_UNSTOPPED | 1u << RG_RECORDED)
 #define RG_UNATTENDED (1u << RG_UNSTOPPED | 1u << RG_RECORDED | 1u << RG_CLEARED) /* the service waits for these nodes */
 #define RG_UNPROVEN (1u << RG_UNCERTAIN | 1u << RG_UNSTOPPED | 1u << RG_WAIVED) /* the tools warn of these */
+#define RG_SIGHTINGS (1u << RG_UNCHECKED | 1u << RG_SEEN | 1u << RG_SEEN_IN_PART)
 
 struct rg_entry {
 	char identity[RG_IDENTITY_MAX];
@@ -56,15 +63,19 @@ struct rg_entries {
 	unsigned n;
 };
 
+#define RG_MAX_HOLDINGS (2 * CLU_MAX_NODES) /* a holding and a sighting for each node */
+
 struct rg_holdings {
 	unsigned n;
-	uint32_t nodeid[CLU_MAX_NODES], certainty[CLU_MAX_NODES];
+	uint32_t nodeid[RG_MAX_HOLDINGS], certainty[RG_MAX_HOLDINGS];
 };
 
 struct rg_svc;
 struct rg_ids;
 
 void rg_ledger_apply(struct rg_svc *s, uint32_t nodeid, enum rg_ledger_event event); /* nodeid 0 changes nothing */
+void rg_ledger_sight(struct rg_svc *s, uint32_t nodeid, enum rg_certainty sighting); /* RG_NO_ENTRY: nothing runs there */
+void rg_ledger_forget(struct rg_svc *s, uint32_t nodeid, unsigned sightings); /* nodeid 0: on all nodes */
 bool rg_ledger_has(const struct rg_svc *s, uint32_t nodeid, unsigned set);
 uint32_t rg_ledger_first(const struct rg_svc *s, unsigned set, uint32_t except); /* a node; 0: none */
 struct rg_ids rg_ledger_nodes(const struct rg_svc *s, unsigned set); /* unattended ones in the order in which they became so */

@@ -72,10 +72,21 @@ void rg_survey_invalidate(struct rg_cluster *c)
 		c->nodes[i].surveyed = false;
 }
 
+static bool has_looked(const struct rg_cluster *c, const struct rg_node *n)
+{
+	for (unsigned i = 0; i < c->n_svcs && rg_has(c, RG_F_LEDGER); i++) {
+		const struct rg_svc *s = c->svcs[i];
+
+		if (!s->gone && (s->look != (RG_LOOK_AT_ALL | c->survey) || rg_ledger_has(s, n->nodeid, 1u << RG_UNCHECKED)))
+			return false;
+	}
+	return rg_has(c, RG_F_LEDGER) || n->surveyed;
+}
+
 const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c)
 {
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (c->nodes[i].present && !(c->maintenance == RG_MAINT_SURVEY ? c->nodes[i].surveyed : c->nodes[i].ready))
+		if (c->nodes[i].present && !(c->maintenance == RG_MAINT_SURVEY ? has_looked(c, &c->nodes[i]) : c->nodes[i].ready))
 			return &c->nodes[i];
 	return NULL;
 }

@@ -270,9 +270,29 @@ static void what_an_earlier_release_has_released_since_stays_so(void **state)
 	w_free(w);
 }
 
+static void a_node_that_cannot_look_for_a_guest_keeps_its_entry(void **state)
+{
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
+		struct world *w = running(CONF("1", "<vm name='g' autostart='0'/>"), proto);
+
+		w_fail(w, "2 status vm:g");
+		assert_int_equal(ask(w, "enable", "vm:g", 1), RG_EAGAIN);
+		w_ends(w, 3);
+		w_up(w, 3);
+		assert_true(has_entry(w, "node=2 service=vm:g unchecked"));
+		assert_false(has_entry(w, "node=1 service=vm:g"));
+		w_unfail(w);
+		w_time(w, 6000);
+		assert_false(has_entry(w, "unchecked"));
+		assert_true(has_entry(w, "node=1 service=vm:g owned"));
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_node_that_cannot_look_for_a_guest_keeps_its_entry),
 		cmocka_unit_test(only_a_stop_a_fencing_or_force_releases),
 		cmocka_unit_test(no_service_is_stopped_for_a_node_that_cannot_have_its_disk),
 		cmocka_unit_test(services_of_one_disk_move_together),

@@ -20,9 +20,19 @@
 #define DURING CONF("2", "maintenance='1'", DB_XML)
 #define AFTER CONF("3", "", DB_XML)
 
+static uint32_t proto;
+
+static struct world *world_of(const char *conf)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	return w;
+}
+
 static struct world *running(void)
 {
-	struct world *w = w_new(BEFORE);
+	struct world *w = world_of(BEFORE);
 
 	w_boot_all(w, 3);
 	w_expect(w, WEB, RG_STARTED, 1);
@@ -450,7 +460,7 @@ static void a_failed_service_is_stopped_and_not_started(void **state)
 
 static void a_failed_migration_from_a_drained_node_stops_nothing(void **state)
 {
-	struct world *w = w_new(CONF("1", "", "<vm name='g' domain='d'/>"));
+	struct world *w = world_of(CONF("1", "", "<vm name='g' domain='d'/>"));
 
 	w_boot_all(w, 3);
 	w_fail(w, "1 migrate vm:g");
@@ -491,6 +501,9 @@ int main(void)
 		cmocka_unit_test(a_resource_that_was_changed_by_hand_runs_once_afterwards),
 		cmocka_unit_test(a_failed_service_is_stopped_and_not_started),
 	};
+	int failed = 0;
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++)
+		failed += cmocka_run_group_tests(tests, NULL, NULL);
+	return failed;
 }

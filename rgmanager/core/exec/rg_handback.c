@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* This node's part of maintenance mode (rg_maintenance.c): it keeps what it owns, and at the end checks every service once. */
+/* This node's part of maintenance mode (rg_maintenance.c): it keeps what it owns, and hands that back at the end. */
 #include "rg_exec_priv.h"
 
 static void keep(struct rg_local *l)
@@ -23,11 +23,11 @@ static void settle(struct rg *rg, struct rg_local *l)
 	if (!runs_here)
 		return;
 	keep(l);
-	for (struct rg_inst *i = l->tree; i && !l->runs_whole; i = rg_inst_walk(l->tree, i))
+	for (struct rg_inst *i = l->tree; i && l->saw != RG_SAW_ALL; i = rg_inst_walk(l->tree, i))
 		rg_check_at(l, i, rg->now_ms);
 }
 
-void rg_survey_settle(struct rg *rg)
+void rg_handback_settle(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->settle_due; i++)
 		if (rg->cluster.svcs[i]->local->settle)
@@ -35,7 +35,7 @@ void rg_survey_settle(struct rg *rg)
 	rg->settle_due = false;
 }
 
-void rg_survey_cut_off(struct rg *rg)
+void rg_stop_all_unmanaged(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
@@ -50,16 +50,16 @@ void rg_survey_cut_off(struct rg *rg)
 }
 
 /* The table of states has no place for a service that is started on one node, and may be active on another. */
-bool rg_survey_fears_second_copy(const struct rg *rg, const struct rg_svc *s)
+bool rg_handback_fears_second_copy(const struct rg *rg, const struct rg_svc *s)
 {
 	return rg->cluster.maintenance == RG_MAINT_TAKEOVER && s->local->init_failed && !s->gone && rg_state_active(s->state) &&
 	       s->owner != rg->self;
 }
 
-bool rg_survey_holds_ready(const struct rg *rg)
+bool rg_handback_holds_ready(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++)
-		if (rg_survey_fears_second_copy(rg, rg->cluster.svcs[i]))
+		if (rg_handback_fears_second_copy(rg, rg->cluster.svcs[i]))
 			return true;
 	return false;
 }
@@ -76,7 +76,7 @@ static const struct rg_node *up_again(const struct rg *rg)
 	return NULL;
 }
 
-void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
+void rg_handback_text(const struct rg *rg, struct clu_buf *ret)
 {
 	const struct rg_cluster *c = &rg->cluster;
 	const struct rg_node *n = c->maintenance == RG_MAINT_SURVEY ? up_again(rg) : NULL;
@@ -108,22 +108,6 @@ static void keep_own(struct rg *rg)
 	}
 }
 
-static bool is_started_here(const struct rg_local *l)
-{
-	return l->active && (!l->tree || l->tree->state == RG_I_STARTED);
-}
-
-static void check(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_local *l = s->local;
-
-	rg_op_begin(rg, s, RG_OP_LOOK, rg->cluster.survey);
-	rg_look_plan(rg, s, RG_LOOK_SURVEY);
-	/* Without a check, or without an agent, only the node that has started it can know that it runs. */
-	l->op.failed = !is_started_here(l) && (!l->op.plan.n || *l->lack);
-	rg_op_run(rg, s);
-}
-
 /* Another service may have its resources now. */
 static bool stops_removed(const struct rg_cluster *c)
 {
@@ -133,43 +117,13 @@ static bool stops_removed(const struct rg_cluster *c)
 	return false;
 }
 
-static void report(struct rg *rg)
-{
-	Hawser__RgMessage m = rg_message(RG_M_SURVEY, NULL);
-	struct clu_buf lists = CLU_BUF_INIT;
-
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (!s->gone && s->local->runs_whole)
-			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, inherits), s->name);
-		else if (!s->gone && s->local->in_doubt)
-			clu_pb_add_text(&lists, CLU_PB_FIELD(rg_message, failed), s->name);
-	}
-	m.number = rg->survey_sent = rg->cluster.survey;
-	rg_send_with(rg, &m, &lists);
-}
-
-void rg_survey_act(struct rg *rg)
+void rg_handback_act(struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
-	bool done = true;
+	bool acts = rg_hands_off(c) && rg->admitted && rg->local_quorate && !rg->stops_all;
 
-	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate || rg->stops_all)
-		return;
-	keep_own(rg);
-	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c) ||
-		up_again(rg) || stops_removed(c))
-		return;
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		struct rg_svc *s = c->svcs[i];
-
-		if (s->gone)
-			continue;
-		if (!s->local->op.kind && s->local->surveyed != c->survey)
-			check(rg, s);
-		done = done && !s->local->op.kind && s->local->surveyed == c->survey;
-	}
-	if (done)
-		report(rg);
+	if (acts)
+		keep_own(rg);
+	rg->may_look_at_all = acts && c->maintenance == RG_MAINT_SURVEY && !rg->shutdown && rg_survey_may_run(c) &&
+			      !up_again(rg) && !stops_removed(c);
 }

@@ -543,6 +543,28 @@ static void beside_the_last_release_the_answers_are_advice(void **state)
 	w_free(w);
 }
 
+static void a_failback_window_stops_nothing_before_the_members_have_checked(void **state)
+{
+	struct world *w = checked(HEAD("1") "<failoverdomains><failoverdomain name='d' ordered='1' nofailback='1' "
+					    "failback_window='00:01-00:10'><failoverdomainnode name='n2' priority='1'/>"
+					    "<failoverdomainnode name='n1' priority='2'/></failoverdomain></failoverdomains>" WITH_DISK("") TAIL,
+		NULL);
+
+	assert_int_equal(move(w, "relocate", DB, 1), RG_ESUCCESS);
+	w_log_reset(w);
+	w_time(w, 63000 - w->now_ms % 60000);
+	assert_false(w_logged(w, " stop "));
+	answer_all(w, "d\t/dev/sdb");
+	w_time(w, 30000);
+	assert_false(w_logged(w, " stop "));
+	for (unsigned i = 0; i < 6; i++) {
+		answer_all(w, NULL);
+		w_time(w, 5000);
+	}
+	w_expect(w, DB, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -574,6 +596,7 @@ int main(void)
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
 		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),
 		cmocka_unit_test(a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start),
+		cmocka_unit_test(a_failback_window_stops_nothing_before_the_members_have_checked),
 		cmocka_unit_test(beside_the_last_release_the_answers_are_advice),
 	};
 

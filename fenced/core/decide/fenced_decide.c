@@ -109,10 +109,15 @@ static uint64_t next_own_turn(const struct fdom_facts *f)
 	return v.at_ms;
 }
 
-/*
- * A peer that will not use the first turn leaves it to this node. One that is only silent keeps the first quarter, in case it is
- * about to wake up.
- */
+/* Once the peer's device has answered, the network of the devices works. Two running nodes hear each other there by this time. */
+static void listen_for_peer(const struct fdom_facts *f, struct fdom_verdict *v)
+{
+	const uint64_t answered_ms = f->peer.inquired_ms ? f->peer.inquired_ms : f->peer.answered_ms;
+
+	wait_until(v, answered_ms + f->race.lead_ms / 12, FDOM_WAIT_TURN);
+}
+
+/* A peer that will not use the first turn leaves it to this node. So does one that is silent in the network of the devices. */
 static bool takes_first_turn(const struct fdom_facts *f, uint64_t start_ms, struct fdom_verdict *v)
 {
 	const struct fdom_race *r = &f->race;
@@ -124,16 +129,23 @@ static bool takes_first_turn(const struct fdom_facts *f, uint64_t start_ms, stru
 	if (!f->peer.deserted || !f->peer.reachable || r->by_file || fdom_first_turn(r, f->fitness) != 1)
 		return false;
 	v->probe_devices = f->stage == FDOM_STAGE_ATTEMPT;
-	wait_until(v, start_ms + r->lead_ms / 4, FDOM_WAIT_TURN);
+	listen_for_peer(f, v);
 	return true;
 }
 
-/* The peer takes the first turn over from a node that it does not hear. An answer of its device shows that it hears this one. */
-static bool loses_first_turn(const struct fdom_facts *f, uint64_t start_ms)
+/* The peer takes the first turn over from a node that it does not hear. It then says so in the network of the devices. */
+static void share_first_turn(const struct fdom_facts *f, uint64_t start_ms, struct fdom_verdict *v)
 {
+	const bool in_time = f->peer.inquired_ms || (f->peer.reachable && f->peer.answered_ms < start_ms + f->race.lead_ms / 6);
+
 	if (!f->peer.may_miss_us || f->attempts || f->stage != FDOM_STAGE_ATTEMPT)
-		return false;
-	return !f->peer.reachable || f->peer.answered_ms >= start_ms + f->race.lead_ms / 6;
+		return;
+	if (in_time && !f->peer.fences) {
+		listen_for_peer(f, v);
+		return;
+	}
+	v->probe_devices = true;
+	wait_until(v, start_ms + 2 * turn_ms(&f->race), f->peer.reachable ? FDOM_WAIT_TURN : FDOM_WAIT_DEVICES);
 }
 
 static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
@@ -159,9 +171,8 @@ static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 			wait_until(v, f->peer.reachable_ms + first * turn_ms(r), FDOM_WAIT_TURN);
 		else
 			wait_until(v, f->peer.since_ms + (first + BLIND_TURNS) * turn_ms(r), FDOM_WAIT_DEVICES);
-	} else if (loses_first_turn(f, start_ms)) {
-		v->probe_devices = true;
-		wait_until(v, start_ms + 2 * turn_ms(r), f->peer.reachable ? FDOM_WAIT_TURN : FDOM_WAIT_DEVICES);
+	} else {
+		share_first_turn(f, start_ms, v);
 	}
 	if (v->at_ms != CLU_NEVER)
 		wait_for_turn(r, v->at_ms - start_ms, v);

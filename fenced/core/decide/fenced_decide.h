@@ -58,7 +58,9 @@ struct fdom_peer_signs {
 	uint64_t answered_ms; /* the end of the first of those probes */
 	bool off; /* says a method that has reported the running peer as on */
 	bool deserted; /* it is silent even in the network of the fence devices */
-	bool may_miss_us; /* it may take this node for deserted: its device has not answered while the token was away */
+	bool may_miss_us; /* it may take this node for deserted */
+	bool fences; /* it has said that it is fencing this node */
+	uint64_t inquired_ms; /* its device first answered while the token was away; 0: it has not */
 	enum fdom_addresses {
 		FDOM_ADDRESSES_UNKNOWN,
 		FDOM_ADDRESSES_ANSWER,

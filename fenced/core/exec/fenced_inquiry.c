@@ -91,7 +91,7 @@ bool fdom_inquiry_ended(struct fdom *d, const struct clu_child_end *c)
 		return false;
 	q->child = 0;
 	q->step++;
-	if (n && !q->dismissed && fence_exited_with(c, 0))
+	if (n && !q->dismissed && fence_exited_with(c, 0) && fdom_contact(n)->on_ms <= d->local.channel.overdue.token_at_ms)
 		fdom_contact(n)->on_ms = d->now_ms;
 	if (n && !q->dismissed && fence_exited_with(c, FDOM_STATUS_OFF) && !(next = next_device(q)))
 		fdom_contact(n)->off_ms = q->begun_ms;

@@ -4,8 +4,8 @@
  *
  * - A second node that serves more than its peer, and that its clients still reach, claims the first turn. The peer yields before
  *   it answers, and for longer than the answer counts. So at most one of them is first.
- * - A first node fences only if the peer's device answers it. The peer then hears it too, if the devices lie in such a network.
- *   So a first node that is silent there is not fencing (fenced_verdict.c).
+ * - If the devices lie in such a network, a node uses the first turn only after the peer's device has answered it, and it has
+ *   listened there. The second node then needs silence. The first one needs no word that the second is fencing (fenced_decide.c).
  */
 #include <string.h>
 
@@ -76,6 +76,8 @@ void fdom_on_paths(struct fdom *d, const struct fdom_node *from, const Hawser__F
 	fdom_contact(from)->shares_turn = m->shares_turn;
 	if (m->misses_token)
 		fdom_contact(from)->alarm_ms = d->now_ms;
+	if (m->fences)
+		fdom_contact(from)->fences_ms = d->now_ms;
 	if (!from->member)
 		return;
 	fdom_contact(from)->granted_ms = m->granted_ms;
@@ -110,6 +112,7 @@ static void send_on_all_paths(struct fdom *d, const struct fdom_node *peer)
 	m.granted_ms = fdom_contact(peer)->claim_ms;
 	m.shares_turn = fdom_pair_shares_turn(d, peer);
 	m.misses_token = d->local.channel.is_overdue;
+	m.fences = !peer->member && (peer->local->v.begun || peer->local->v.shot_ms);
 	fdom_datagram_send(d, peer, NULL, &m);
 	for (struct fdom_network *to = p->paths.to; to < p->paths.to + p->paths.n; to++) {
 		m.sent_to = (ProtobufCBinaryData){ to->bytes, to->address };

@@ -58,13 +58,14 @@ struct fdom_contact {
 	unsigned causes; /* a bit for each that it has announced */
 	enum fdom_cause announced;
 	uint64_t announced_ms;
-	uint64_t on_ms, off_ms; /* by its power devices */
+	uint64_t on_ms, off_ms; /* by its power devices; on_ms: the first such answer in an absence of the token */
 	uint64_t ask_ms, paid_ms; /* bound the rate of inquiries */
 	bool prepared;
 	uint64_t excluded_ms; /* we forced a ring without it */
 	uint64_t beside_devices_ms; /* it was heard in the network of the fence devices */
 	bool shares_turn; /* by its word: fdom_pair_shares_turn() */
 	uint64_t alarm_ms; /* it said that it misses the token */
+	uint64_t fences_ms; /* it said that it is fencing this node */
 	uint64_t claim_ms, granted_ms; /* its claim that we have granted, by its clock; ours that it has granted */
 };
 

@@ -81,7 +81,9 @@ struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n
 		f.race = n->local->v.race;
 		f.peer = d->local.peer.signs;
 		f.peer.deserted = is_deserted(d, n);
-		f.peer.may_miss_us = fdom_pair_shares_turn(d, n) && !device_has_answered(d, n) && !n->present;
+		f.peer.may_miss_us = fdom_pair_shares_turn(d, n) && !n->present;
+		f.peer.fences = fdom_contact(n)->fences_ms > d->local.channel.overdue.token_at_ms;
+		f.peer.inquired_ms = device_has_answered(d, n) ? fdom_contact(n)->on_ms : 0;
 	}
 	return fdom_decide(&f);
 }

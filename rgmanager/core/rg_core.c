@@ -201,7 +201,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		break;
 	case CLU_EV_SHUTDOWN:
 		rg->machine_down = rg->machine_down || (rg->opt.machine_goes_down && rg->opt.machine_goes_down());
-		rg->shutdown = true;
+		rg_shutdown_ask(rg);
 		break;
 	case CLU_EV_TIMER:
 		break;

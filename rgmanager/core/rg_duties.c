@@ -75,6 +75,7 @@ static const struct duty {
 	uint64_t (*deadline)(const struct rg *rg);
 	void (*reset)(struct rg *rg);
 } duties[] = {
+	{ rg_shutdown_begin, rg_shutdown_begin_deadline, NULL },
 	/* Definitions. An operation needs its tree, and the group must learn of a missing agent before any result. */
 	{ rg_handback_settle, NULL, NULL },
 	{ rg_trees_renew, NULL, NULL },

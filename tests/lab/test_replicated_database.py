@@ -4,6 +4,7 @@ the primary must have each acknowledged row."""
 import contextlib
 import os
 import re
+import signal
 import time
 
 import pytest
@@ -97,6 +98,21 @@ def test_a_switchover_first_names_all_that_needs_attention(cluster, pair):
     said = old.run("clusvcadm", "-r", "db", timeout=SLOW, check=True).err
     sh(new, "sed -i '/=20MB$/d; /=2s$/d' " + lab_postgres.CONFIG + reload)
     assert "pending for shared_buffers" in said and "deadlock_timeout" in said
+
+
+@RELEASE
+def test_a_rolling_restart_waits_for_the_standby(cluster, writer, pair):
+    old, new = pair
+    sh(old, "clusvcadm -d replica:db -m " + new.name)
+    cut_replication(new)
+    sh(old, "clusvcadm -e replica:db -m " + new.name)
+    old.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: "ev=rg.shutdown" in old.log("rgmanager.log"), "the shutdown to wait")
+    writer.first_after(time.time())
+    sh(new, "nft delete table inet cut")
+    cluster.wait_service(SERVICE, owner=new.name, node=new)
+    wait_for(lambda: not old.pids_of("rgmanager"), "the end of rgmanager", SLOW)
+    sh(old, "rgmanager")
 
 
 @RELEASE

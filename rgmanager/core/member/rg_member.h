@@ -145,6 +145,7 @@ struct rg {
 	struct rg_sync_file sync;
 	bool dry_run; /* this is the copy of rg_dry.c */
 	struct rg_ids kept; /* members whose disks hold what we leave running */
+	uint64_t shutdown_by_ms; /* a shutdown was asked for, and waits for a standby until then; 0: none waits */
 	uint64_t keep_by_ms; /* 0: nobody is waited for yet */
 	bool stop_asked; /* nobody wrote it down: told all that it is stopped */
 	uint64_t next_child, next_ticket;

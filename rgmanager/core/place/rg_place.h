@@ -155,6 +155,13 @@ bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s); /*
 const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */
+/* What becomes of a replicated service if its primary's node leaves now. */
+enum rg_succession {
+	RG_SUCCESSION_SETTLED, /* a standby is in sync, or no other member with a copy stays */
+	RG_SUCCESSION_FAILS, /* no standby is in sync ... */
+	RG_SUCCESSION_PENDING, /* ... but one starts or catches up */
+};
+enum rg_succession rg_succession_of(const struct rg_cluster *c, const struct rg_svc *s);
 bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_remedy *remedy);
 
 /* The nodes' answers, for a started service (rg_able.c) */

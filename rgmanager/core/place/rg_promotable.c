@@ -51,13 +51,18 @@ bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s)
 	return s->flags & RG_FLAG_FROZEN || (primary && primary->flags & RG_FLAG_FROZEN);
 }
 
-static bool is_about_to_report(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+static bool copy_will_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_svc *replica = rg_replica_service(c, s, nodeid);
 	const struct rg_node *n = rg_node_find(c, nodeid);
 
-	return !rg_copy_of(s->sync, nodeid)->at.data && replica && n && n->present && !n->leaving && !n->drained &&
-	       rg_is_wanted(replica) && !replica->paused && !rg_lack_at(replica, nodeid);
+	return replica && n && n->present && !n->leaving && !n->drained && rg_is_wanted(replica) && !replica->paused &&
+	       !rg_lack_at(replica, nodeid);
+}
+
+static bool is_about_to_report(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	return !rg_copy_of(s->sync, nodeid)->at.data && copy_will_run(c, s, nodeid);
 }
 
 /* While a copy was stopped, somebody may have put an older one in its place. */
@@ -116,6 +121,25 @@ const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *
 	if (rg_copy_of(s->sync, nodeid)->disk_fails)
 		return "cannot write rgmanager.replication; repair its file system";
 	return rg_promotion_fault(c, s, nodeid);
+}
+
+enum rg_succession rg_succession_of(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	bool stays = false, comes = false;
+
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
+		const bool foreign = !rg_data_fault(s->sync, n->nodeid) && !rg_copy_has_data(s->sync, n->nodeid);
+
+		if (n->nodeid == s->owner || !n->present || n->leaving || !rg_replica_service(c, s, n->nodeid))
+			continue;
+		if (!rg_candidate_fault(c, s, n->nodeid))
+			return RG_SUCCESSION_SETTLED;
+		stays = true;
+		comes = comes || (!foreign && copy_will_run(c, s, n->nodeid));
+	}
+	if (comes)
+		return RG_SUCCESSION_PENDING;
+	return stays ? RG_SUCCESSION_FAILS : RG_SUCCESSION_SETTLED;
 }
 
 /* ---- standby_of= ---- */

@@ -85,6 +85,9 @@ void rg_retry_link_back(struct rg *rg, uint64_t down_ms);
 void rg_say_retry(struct rg *rg);
 
 /* rg_shutdown.c */
+void rg_shutdown_ask(struct rg *rg);
+void rg_shutdown_begin(struct rg *rg);
+uint64_t rg_shutdown_begin_deadline(const struct rg *rg);
 bool rg_nothing_here(struct rg *rg); /* all is stopped that has to be before this daemon ends */
 void rg_say_leaving(struct rg *rg);
 uint64_t rg_shutdown_deadline(const struct rg *rg);

@@ -2,12 +2,62 @@
 /* An rgmanager that ends in order: what it stops, what it leaves running, and who has to know that first. */
 #include "rg_report_priv.h"
 
+#define STANDBY_S 60u
+
+/* The next of this node's primaries, from *at on, whose succession is `least` or a later value. */
+static const struct rg_svc *next_unprotected(const struct rg *rg, enum rg_succession least, unsigned *at)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	while (rg->admitted && rg->local_quorate && !rg->corosync_gone && *at < c->n_svcs) {
+		const struct rg_svc *s = c->svcs[(*at)++];
+
+		if (s->sync && s->owner == rg->self && s->state == RG_STARTED && !rg_is_left_alone(s) &&
+			rg_succession_of(c, s) >= least)
+			return s;
+	}
+	return NULL;
+}
+
+void rg_shutdown_ask(struct rg *rg)
+{
+	const struct rg_svc *s;
+
+	if (rg->shutdown || rg->shutdown_by_ms)
+		return;
+	rg->shutdown_by_ms = rg->now_ms + STANDBY_S * 1000;
+	for (unsigned at = 0; (s = next_unprotected(rg, RG_SUCCESSION_PENDING, &at));)
+		clu_out_note(rg->out, CLU_NOTICE, "rg.shutdown", s->name, "", "waiting",
+			"no standby is in sync yet, so the shutdown waits for one", "limit_s=%u", STANDBY_S);
+}
+
+/* A standby that has just started needs its primary to get in sync. Until then this node goes on as usual. */
+void rg_shutdown_begin(struct rg *rg)
+{
+	const struct rg_svc *s;
+
+	if (!rg->shutdown_by_ms ||
+		(rg->now_ms < rg->shutdown_by_ms && next_unprotected(rg, RG_SUCCESSION_PENDING, &(unsigned){ 0 })))
+		return;
+	rg->shutdown_by_ms = 0;
+	rg->shutdown = true;
+	for (unsigned at = 0; (s = next_unprotected(rg, RG_SUCCESSION_FAILS, &at));)
+		clu_out_note(rg->out, CLU_WARNING, "rg.shutdown", s->name, "", "no standby",
+			"no standby is in sync, so the service stays down until rgmanager runs on this node again", NULL);
+}
+
+uint64_t rg_shutdown_begin_deadline(const struct rg *rg)
+{
+	return rg->shutdown_by_ms ? rg->shutdown_by_ms : CLU_NEVER;
+}
+
 bool rg_nothing_here(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local->op.kind || (s->local->active && !s->local->stop_failed && (!rg_is_left_alone(s) || rg->corosync_gone)))
+		if (s->local->op.kind ||
+			(s->local->active && !s->local->stop_failed && (!rg_is_left_alone(s) || rg->corosync_gone)))
 			return false;
 		/* In order, the group has to agree; alone, only what runs here counts. */
 		if (!rg->corosync_gone && s->owner == rg->self && rg_state_active(s->state) && !rg_is_left_alone(s))
@@ -149,7 +199,8 @@ void rg_say_leaving(struct rg *rg)
 	rg->exiting = true;
 	rg_ask_fence_last(rg);
 	if (hands_over && leaves_untold_leftover(rg))
-		clu_out_fatal(rg->out, CLU_FATAL_RESET, "a service here could not be stopped, and no other rgmanager is left "
+		clu_out_fatal(rg->out, CLU_FATAL_RESET,
+			"a service here could not be stopped, and no other rgmanager is left "
 			"that knows it: the machine is reset. Disable what has failed first (clusvcadm -d) to avoid that");
 	else if (rg->admitted)
 		clu_out_leave(rg->out);

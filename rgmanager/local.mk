@@ -6,7 +6,7 @@ RGCORE_SOURCES = \
 	rgmanager/model/rg_defs.c rgmanager/model/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
 	rgmanager/model/rg_lvs.c rgmanager/model/rg_lvs.h rgmanager/model/rg_meta.c rgmanager/model/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
-	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
+	rgmanager/core/defs/rg_tree.h rgmanager/compat/rg_feature.c rgmanager/core/defs/rg_feature.h \
 	rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
 	rgmanager/core/place/rg_inherit.c rgmanager/core/report/rg_presence.c rgmanager/core/report/rg_presence.h \
 	rgmanager/core/report/rg_preflight.c rgmanager/core/report/rg_preflight.h \

@@ -66,11 +66,26 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
 }
 
+static void drop_answers(struct rg_cluster *c)
+{
+	c->round = 0;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		c->nodes[i].round = 0;
+		c->nodes[i].answers = c->nodes[i].checked = false;
+	}
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		c->svcs[i]->round = c->svcs[i]->n_obstacles = 0;
+		c->svcs[i]->planned = false;
+	}
+}
+
 void rg_proto_set(struct rg_cluster *c, uint32_t version)
 {
 	if (!rg_has(c, RG_F_LEDGER) && version >= rg_feature_since(RG_F_LEDGER))
 		rg_v7_ledger_upgrade(c);
 	c->group_version = version;
+	if (!rg_has(c, RG_F_ANSWERS))
+		drop_answers(c);
 }
 
 void rg_proto_save(const struct rg_cluster *c, Hawser__RgSnapshot *snap)

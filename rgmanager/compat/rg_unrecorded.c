@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* An earlier release has run in this boot, and has recorded no definitions (rg_definition.c). The group's state stands in. */
 #include <errno.h>
+#include <string.h>
 
 #include "rg_delta.h"
 #include "rg_exec.h"
@@ -59,4 +60,27 @@ const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s)
 	if (!rg->opt.registry.lookup(rg->opt.registry.ctx, l->missing_agent.data, &why))
 		return why;
 	return *l->lack && !s->gone ? l->lack : NULL;
+}
+
+/* Without a definition, the proof for a claim is the first stop of the resource's new service. */
+static bool first_stop_missed(const struct rg_local *l, const struct rg_entry *e)
+{
+	const struct rg_inst *i = l->init_failed ? rg_tree_find_identity(l->tree, e->identity) : NULL;
+
+	return i && i->state == RG_I_FAILED && !l->excused;
+}
+
+bool rg_first_stop_missed_any(const struct rg *rg, const struct rg_svc *s)
+{
+	for (unsigned k = 0; k < rg->cluster.claims.n; k++)
+		if (rg->cluster.claims.list[k].nodeid == rg->self && first_stop_missed(s->local, &rg->cluster.claims.list[k]))
+			return true;
+	return false;
+}
+
+bool rg_is_unrecorded(const struct rg_svc *s, const struct rg_entry *e)
+{
+	const struct rg_local *l = s->local;
+
+	return first_stop_missed(l, e) || (l->tree_has_gaps && l->missing_agent.len && !strcmp(e->svc, s->name));
 }

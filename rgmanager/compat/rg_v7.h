@@ -16,6 +16,8 @@ void rg_proto_load(struct rg_cluster *c, const Hawser__RgSnapshot *snap);
 /* rg_unrecorded.c */
 void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
 const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why its stop must fail, after "this node"; or NULL */
+bool rg_first_stop_missed_any(const struct rg *rg, const struct rg_svc *s); /* resource that this node has a claim on */
+bool rg_is_unrecorded(const struct rg_svc *s, const struct rg_entry *e); /* this node's claim stays, whatever the trees have */
 
 /* rg_v7_disks.c */
 #define RG_V7_DISK_CHECK "unmounted" /* an action of the fs agent */

@@ -67,8 +67,6 @@ bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perh
 /* rg_share.c */
 bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
-/* The claim is this node's, and the first stop of s has failed at that resource. */
-bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_entry *e);
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
 
 /* rg_slots.c */

@@ -2,7 +2,7 @@
 /* This node's part of maintenance mode (rg_maintenance.c): it keeps what it owns, and hands that back at the end. */
 #include "rg_exec_priv.h"
 
-static void keep(struct rg_local *l)
+void rg_keep_tree(struct rg_local *l)
 {
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (i->state != RG_I_DISABLED || !l->active)
@@ -22,7 +22,7 @@ static void settle(struct rg *rg, struct rg_local *l)
 	l->next_may_run = runs_here && l->next;
 	if (!runs_here)
 		return;
-	keep(l);
+	rg_keep_tree(l);
 	for (struct rg_inst *i = l->tree; i && l->saw != RG_SAW_ALL; i = rg_inst_walk(l->tree, i))
 		rg_check_at(l, i, rg->now_ms);
 }
@@ -102,7 +102,7 @@ static void keep_own(struct rg *rg)
 
 		if (s->owner == rg->self && rg_is_left_alone(s) && !l->active && !l->inited && !l->op.kind) {
 			if (rg_was_left_running(rg, l))
-				keep(l);
+				rg_keep_tree(l);
 			l->active = l->look = true;
 		}
 	}

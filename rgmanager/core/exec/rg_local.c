@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "rg_exec_priv.h"
+#include "rg_v7.h"
 
 #define INIT_AT_ONCE 16 /* services that are stopped side by side before this node takes part */
 #define STOP_AGAIN_MS 10000u
@@ -84,12 +85,8 @@ static void tend(struct rg *rg, struct rg_svc *s)
 	/* Known from a disk only, or from before this daemon, which does not take it over: it is stopped once, as all is. */
 	if (!l->active && !l->inherited && (s->noted || !me || !me->ready))
 		return;
-	if (!l->active) { /* it migrated to us */
-		l->active = true;
-		for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
-			i->state = RG_I_STARTED;
-		l->next_check_ms = 0;
-	}
+	if (!l->active) /* it migrated to us */
+		rg_keep_tree(l);
 	if (s->req_verb == RG_V_MIGRATE && l->done_txn != s->txn) {
 		rg_op_begin(rg, s, RG_OP_MIGRATE, s->txn);
 		snprintf(l->op.target, sizeof(l->op.target), "%s", rg_node_name(rg, s->target));
@@ -124,11 +121,8 @@ static bool may_init(const struct rg *rg, const struct rg_svc *s)
 /* Its first stop has failed, and no command would repeat that: the group does not have the service on this node. */
 static bool must_stop_again(const struct rg *rg, const struct rg_svc *s)
 {
-	bool holds = s->local->resumed;
-
-	for (unsigned k = 0; k < rg->cluster.claims.n && !holds; k++)
-		holds = rg_first_stop_missed(rg, s, &rg->cluster.claims.list[k]);
-	return (holds && !rg_may_be_active_on(s, rg->self)) || rg_handback_fears_second_copy(rg, s);
+	return ((s->local->resumed || rg_first_stop_missed_any(rg, s)) && !rg_may_be_active_on(s, rg->self)) ||
+	       rg_handback_fears_second_copy(rg, s);
 }
 
 /* Heartbeats wake the core often enough. */

@@ -183,15 +183,6 @@ bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const s
 	return may_be_claimed_disk(rg, own, i);
 }
 
-/* COMPAT: an earlier release has left no definitions. The proof is then the first stop of the resource's new service. */
-bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_entry *e)
-{
-	const struct rg_local *l = s->local;
-	const struct rg_inst *i = l->init_failed && e->nodeid == rg->self ? rg_tree_find_identity(l->tree, e->identity) : NULL;
-
-	return i && i->state == RG_I_FAILED && !l->excused;
-}
-
 struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id)
 {
 	struct rg_inst *i = root;

@@ -81,24 +81,6 @@ void rg_answers_void(struct rg *rg, struct rg_node *n)
 				rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, kind);
 }
 
-void rg_answers_view(struct rg *rg)
-{
-	struct rg_cluster *c = &rg->cluster;
-
-	rg->answers_under_way = 0;
-	for (unsigned i = 0; i < c->n_svcs; i++)
-		c->svcs[i]->keeps_node = false;
-	if (rg_has(c, RG_F_ANSWERS))
-		return;
-	c->round = 0;
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		rg_answers_void(rg, &c->nodes[i]);
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		c->svcs[i]->round = c->svcs[i]->n_obstacles = 0;
-		c->svcs[i]->planned = false;
-	}
-}
-
 void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 {
 	struct rg_obstacle o = { .nodeid = s->owner, .kind = RG_START_HAS_FAILED, .ability = RG_UNABLE };

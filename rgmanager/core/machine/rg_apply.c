@@ -15,7 +15,6 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", why);
 	rg_route_clear(s);
 	s->ran_complete = s->ran_complete || m->complete;
-	rg_start_failure_set(rg, s, s->owner, "");
 	s->local->retry = (struct rg_retry){ 0 };
 	if (s->req_verb == RG_V_MIGRATE) {
 		snprintf(why, sizeof(why), "it did not migrate: it was stopped, and started anew on %s", rg_node_name(rg, s->owner));

@@ -16,7 +16,6 @@ void rg_hand_back(struct rg *rg, struct rg_svc *s); /* the same, after a time in
 bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s); /* false: a round is open, and its end brings an evaluation */
 void rg_answers_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 void rg_answers_void(struct rg *rg, struct rg_node *n); /* it has left */
-void rg_answers_view(struct rg *rg);
 void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why); /* its start has failed on its owner */
 int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret);
 int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from); /* from: 0 for a snapshot */

@@ -135,7 +135,9 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 {
 	rg_proto_set(&rg->cluster, version);
 	rg_probes_resend(rg);
-	rg_answers_view(rg);
+	rg->answers_under_way = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg->cluster.svcs[i]->keeps_node = false;
 }
 
 void rg_on_view(struct rg *rg, const struct clu_view *v)

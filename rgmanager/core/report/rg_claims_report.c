@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rg_report_priv.h"
+#include "rg_v7.h"
 
 /* A change that is under way may have started a part of the next tree, or not yet stopped a part of the last one. */
 static bool may_run_next(const struct rg_local *l)
@@ -27,28 +28,16 @@ static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree
 	}
 }
 
-/* COMPAT: what an earlier release has left may be missing from the service's tree. */
-static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_entries *own)
-{
-	const struct rg_local *l = s->local;
-	bool lacks_agent = l->tree_has_gaps && l->missing_agent.len;
-
-	for (unsigned k = 0; k < rg->cluster.claims.n && (l->init_failed || lacks_agent); k++) {
-		const struct rg_entry *e = &rg->cluster.claims.list[k];
-
-		if (rg_first_stop_missed(rg, s, e) || (lacks_agent && e->nodeid == rg->self && !strcmp(e->svc, s->name)))
-			add(rg, own, e->identity, e->svc);
-	}
-}
-
 /* What an update gave a frozen service is in none of its trees once another update takes it. An operator may have started it. */
-static void add_frozen(struct rg *rg, const struct rg_svc *s, struct rg_entries *own)
+static void add_kept(struct rg *rg, const struct rg_svc *s, struct rg_entries *own)
 {
-	for (unsigned k = 0; k < rg->cluster.claims.n && s->owner == rg->self && rg_is_left_alone(s); k++) {
-		const struct rg_entry *e = &rg->cluster.claims.list[k];
+	bool frozen = s->owner == rg->self && rg_is_left_alone(s);
 
-		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) &&
-			!rg_names_identity(s->policy, true, e->identity, NULL))
+	for (unsigned k = 0; k < rg->cluster.claims.n && (frozen || s->local->init_failed || s->local->tree_has_gaps); k++) {
+		const struct rg_entry *e = &rg->cluster.claims.list[k];
+		bool taken = frozen && !strcmp(e->svc, s->name) && !rg_names_identity(s->policy, true, e->identity, NULL);
+
+		if (e->nodeid == rg->self && (taken || rg_is_unrecorded(s, e)))
 			add(rg, own, e->identity, e->svc);
 	}
 }
@@ -59,8 +48,7 @@ static void find_own(struct rg *rg, struct rg_entries *own)
 		const struct rg_svc *s = rg->cluster.svcs[k];
 		const struct rg_local *l = s->local;
 
-		add_missed(rg, s, own);
-		add_frozen(rg, s, own);
+		add_kept(rg, s, own);
 		if (!rg_may_hold_tree(l) || !rg_tree_may_be_former(s))
 			continue;
 		add_tree(rg, s, l->tree, own);

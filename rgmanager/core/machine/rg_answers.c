@@ -6,7 +6,8 @@
  * answered from a check that began after it. So whatever an operator did before the command or the update is seen.
  * A failover waits for no round. It uses the answers at hand, which follow the kernel's events.
  *
- * A node's answers end when it leaves in order, or is fenced.
+ * A node's answers end with its fencing. If it leaves in order, what it has last found active stays a bar: a shutdown unmounts
+ * disks only later. Such a bar costs no running service its failover, and an operator's start overrules it.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -23,8 +24,16 @@ void rg_plan_answers(struct rg *rg, struct rg_svc *s)
 	s->round = 0;
 }
 
+void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s)
+{
+	for (const struct rg_node *n = c->nodes; s->n_obstacles && n < c->nodes + c->n_nodes; n++)
+		if (!n->answers && !n->lost)
+			rg_obstacles_drop(s, n->nodeid, RG_ACTIVE_THERE);
+}
+
 void rg_hand_back(struct rg *rg, struct rg_svc *s)
 {
+	rg_answers_waive(&rg->cluster, s);
 	rg_v7_hand_back(&rg->cluster, s);
 	rg_plan_answers(rg, s);
 }
@@ -71,14 +80,18 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 
 /* ---- obstacles ---- */
 
-void rg_answers_void(struct rg *rg, struct rg_node *n)
+/* The node's answer may be older than its stop of a service that it owns, or that is planned. */
+void rg_answers_void(struct rg *rg, struct rg_node *n, bool all)
 {
 	n->answers = n->checked = false;
 	n->round = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		for (enum rg_obstacle_kind kind = 0; rg->cluster.svcs[i]->n_obstacles && kind < RG_NOBSTACLES; kind++)
-			if (kind != RG_ACTIVE_THERE || !n->lost)
-				rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, kind);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		for (enum rg_obstacle_kind kind = 0; s->n_obstacles && kind < RG_NOBSTACLES; kind++)
+			if (kind != RG_ACTIVE_THERE || all || (!n->lost && (s->planned || s->owner == n->nodeid)))
+				rg_obstacles_drop(s, n->nodeid, kind);
+	}
 }
 
 void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)

@@ -214,13 +214,6 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "%s", why);
 }
 
-static bool is_member(const struct rg *rg, uint32_t nodeid)
-{
-	const struct rg_node *n = nodeid ? rg_node_find(&rg->cluster, nodeid) : NULL;
-
-	return n && n->present;
-}
-
 /* No stop could run on a node without rgmanager. true: the service may be active on one, and has failed again. */
 static bool stays_failed(struct rg *rg, struct rg_svc *s)
 {
@@ -237,7 +230,7 @@ static bool stays_failed(struct rg *rg, struct rg_svc *s)
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 {
 	bool lenient = s->lenient;
-	bool migrated = is_member(rg, s->moving);
+	bool migrated = rg_is_member(&rg->cluster, s->moving);
 	uint32_t next = migrated ? s->moving : 0;
 	struct rg_ids left;
 
@@ -245,7 +238,7 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 	rg_svc_attend(s, s->owner);
 	left = rg_ledger_nodes(s, RG_UNATTENDED);
 	for (unsigned i = 0; i < left.n && !next; i++)
-		next = is_member(rg, left.id[i]) ? left.id[i] : 0;
+		next = rg_is_member(&rg->cluster, left.id[i]) ? left.id[i] : 0;
 	if (!next)
 		return stays_failed(rg, s);
 	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, next, "%s %s",

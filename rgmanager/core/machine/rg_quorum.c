@@ -19,9 +19,8 @@ static void quorum_lost(struct rg *rg)
 	rg->cluster.go = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
-		struct rg_node *n = rg_node_find(&rg->cluster, s->owner);
 
-		if (rg_state_active(s->state) && n && n->present)
+		if (rg_state_active(s->state) && rg_is_member(&rg->cluster, s->owner))
 			rg_svc_stop(rg, s, RG_W_FRESH, "quorum dissolved");
 		rg_svc_answer(rg, s, RG_EQUORUM, "quorum dissolved");
 	}

@@ -174,8 +174,7 @@ void rg_svcs_free(struct rg *rg)
 static enum clu_level note_level(struct rg *rg, const struct rg_svc *s, uint32_t old_owner)
 {
 	uint32_t who = s->owner ? s->owner : old_owner;
-	const struct rg_node *n = rg_node_find(&rg->cluster, who);
-	bool mine = n && n->present ? who == rg->self : rg_is_lowest(rg);
+	bool mine = rg_is_member(&rg->cluster, who) ? who == rg->self : rg_is_lowest(rg);
 
 	if (!mine)
 		return CLU_DEBUG;
@@ -194,7 +193,6 @@ void rg_svc_attend(struct rg_svc *s, uint32_t nodeid)
 static void update_ledger(const struct rg_cluster *c, struct rg_svc *s, enum rg_life_event event, enum rg_state next,
 	uint32_t owner)
 {
-	const struct rg_node *n = rg_node_find(c, owner);
 	bool stops_on = next == RG_STOPPING && (s->state == RG_FAILED || s->state == RG_STOPPING);
 
 	if (next != RG_FAILED && !(next == RG_STARTED && s->noted)) {
@@ -206,7 +204,7 @@ static void update_ledger(const struct rg_cluster *c, struct rg_svc *s, enum rg_
 	if (event == RG_E_START)
 		s->holdings.n = 0;
 	/* The disable of a disabled service repeats a stop that was proven. */
-	if (n && n->present && event != RG_E_STOP_AGAIN)
+	if (rg_is_member(c, owner) && event != RG_E_STOP_AGAIN)
 		rg_ledger_apply(s, owner, RG_L_ACQUIRE);
 }
 
@@ -239,6 +237,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 		rg_start_failure_set(rg, s, owner, "");
 	if (state == RG_STARTED || state == RG_DISABLED)
 		rg_obstacles_drop(s, owner, RG_START_HAS_FAILED);
+	if (old == RG_STARTED && state != old)
+		rg_answers_waive(&rg->cluster, s);
 	s->round = 0;
 	s->keeps_node = false;
 	count(rg, s, -1);

@@ -148,7 +148,7 @@ static void replace_obstacles(struct rg *rg, uint32_t nodeid, const Hawser__RgMe
 	}
 	if (rg_obstacles_load(rg, &m->obstacles, nodeid) < 0)
 		rg->stats.bad_messages++;
-	for (unsigned i = 0; i < c->n_svcs && m->code != RG_ANSWERS_OFF; i++)
+	for (unsigned i = 0; i < c->n_svcs; i++)
 		if (weight_on(c->svcs[i], nodeid, first, end) < before[i])
 			node_improves(rg, c->svcs[i], nodeid);
 	free(before);
@@ -161,8 +161,7 @@ void rg_apply_answers(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 	if (m->code == RG_ANSWERS_ON) {
 		n->answers = true;
 	} else if (m->code == RG_ANSWERS_OFF) {
-		n->answers = n->checked = false;
-		replace_obstacles(rg, n->nodeid, m, 0, RG_NCHECKED);
+		rg_answers_void(rg, n, !m->number);
 	} else if (m->code == RG_ANSWERS_TRACKED) {
 		replace_obstacles(rg, n->nodeid, m, RG_TRACKED, RG_TRACKED + 1);
 	} else if (m->code == RG_ANSWERS_CHECKED && n->answers && m->version == rg->cluster.version &&

@@ -27,8 +27,8 @@ static void set_lost(struct rg *rg, struct rg_node *n, enum clu_left how)
 static void settled(struct rg *rg, struct rg_node *n, const char *to, const char *why)
 {
 	n->lost = false;
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !n->answers; i++)
-		rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, RG_ACTIVE_THERE);
+	if (!n->answers)
+		rg_answers_void(rg, n, true);
 	rg_peer(rg, n)->ask_ms = 0;
 	rg_move_settled(rg, n->nodeid);
 	if (!n->present)
@@ -155,7 +155,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 	for (unsigned i = 0; i < v->n_left; i++) {
 		member_left(rg, &v->left[i], &v->ring);
 		if (rg_node_find(&rg->cluster, v->left[i].nodeid))
-			rg_answers_void(rg, rg_node_find(&rg->cluster, v->left[i].nodeid));
+			rg_answers_void(rg, rg_node_find(&rg->cluster, v->left[i].nodeid), false);
 		drop_requests_of(rg, v->left[i].nodeid);
 		machine = machine || v->left[i].how == CLU_LEFT_NODE;
 	}
@@ -253,6 +253,7 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		n->fenced_here = true;
 		break;
 	case CLU_LOST_ABSENT:
+		rg_answers_void(rg, n, true);
 		rg_stop_failures_end(rg, n->nodeid, true);
 		n->left_behind = false;
 		rg_left_over(rg, n, NULL);

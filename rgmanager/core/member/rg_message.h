@@ -36,7 +36,7 @@ enum rg_msg_kind {
 
 enum rg_answers_code {
 	RG_ANSWERS_ON, /* the sender makes preflight checks from now on */
-	RG_ANSWERS_OFF,
+	RG_ANSWERS_OFF, /* number: 1 if the sender shuts down */
 	RG_ANSWERS_CHECKED, /* all obstacles that a check has found; it began with `version`, and after the round `number` */
 	RG_ANSWERS_TRACKED, /* all obstacles of the kind RG_TRACKED */
 };

@@ -42,7 +42,7 @@ void rg_say_answers(struct rg *rg, bool checks)
 		!rg_has(&rg->cluster, RG_F_ANSWERS))
 		return;
 	if (me->answers != checks)
-		send_answers(rg, checks ? RG_ANSWERS_ON : RG_ANSWERS_OFF, NULL, 0);
+		send_answers(rg, checks ? RG_ANSWERS_ON : RG_ANSWERS_OFF, NULL, !checks && rg->shutdown);
 	if (!tracked_differs(rg))
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)

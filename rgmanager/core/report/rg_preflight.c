@@ -415,12 +415,9 @@ static void forget_absent(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
 
-	for (unsigned i = 0; i < RG_MAX_NODES; i++) {
-		const struct rg_node *n = p->results[i] ? rg_node_find(&rg->cluster, p->results[i]->nodeid) : NULL;
-
-		if (!n || !n->present)
+	for (unsigned i = 0; i < RG_MAX_NODES; i++)
+		if (p->results[i] && !rg_is_member(&rg->cluster, p->results[i]->nodeid))
 			replace(&p->results[i], NULL);
-	}
 }
 
 static void send_result(struct rg *rg)

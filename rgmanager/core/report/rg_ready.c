@@ -77,12 +77,9 @@ static bool waits_for_unseen(struct rg *rg)
 /* A node of the cluster whose cluster.conf the group has not seen through its rgmanager; 0: there is none. */
 static uint32_t node_without_member(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->up.n; i++) {
-		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
-
-		if (!n || !n->present)
+	for (unsigned i = 0; i < rg->up.n; i++)
+		if (!rg_is_member(&rg->cluster, rg->up.id[i]))
 			return rg->up.id[i];
-	}
 	return 0;
 }
 

@@ -202,10 +202,9 @@ static bool needs_rgmanager(const struct rg *rg, uint32_t nodeid)
 /* A drain, or restricted domains, say that a cluster member is meant to be without services. A stopped daemon alone does not. */
 static void add_absent(const struct rg *rg, uint32_t nodeid, struct report *r)
 {
-	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
 	const char *name = rg_node_name(rg, nodeid);
 
-	if (!(n && n->present) && needs_rgmanager(rg, nodeid))
+	if (!rg_is_member(&rg->cluster, nodeid) && needs_rgmanager(rg, nodeid))
 		clu_buf_printf(&r->text,
 			"%s runs no rgmanager, so no service follows this version there: start it, or drain the node with "
 			"\"clusvcadm --drain %s\"\n",

@@ -62,9 +62,7 @@ static void fail_starts(const struct rg *rg, struct rg *c, struct clu_buf *whys)
 
 static uint32_t place_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	const struct rg_node *n = s && (s->state == RG_STARTED || s->state == RG_STARTING) ? rg_node_find(c, s->owner) : NULL;
-
-	return n && n->present ? n->nodeid : 0;
+	return s && (s->state == RG_STARTED || s->state == RG_STARTING) && rg_is_member(c, s->owner) ? s->owner : 0;
 }
 
 static bool has_member(const struct rg_cluster *c)

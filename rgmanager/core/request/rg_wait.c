@@ -136,11 +136,10 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_entry *awaited,
 {
 	const struct rg_entry *e = rg_lasting_claim(&rg->cluster, awaited);
 	const struct rg_svc *o = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
-	const struct rg_node *n = e ? rg_node_find(&rg->cluster, e->nodeid) : NULL;
 
 	if (!e)
 		return;
-	if (!n || !n->present)
+	if (!rg_is_member(&rg->cluster, e->nodeid))
 		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, e->nodeid));
 	else if (!o || !rg_may_be_active_on(o, e->nodeid))
 		clu_buf_printf(&remedy->text, "remove the cause that the log of %s names; its rgmanager repeats the stop",
@@ -176,7 +175,10 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 	if (!o)
 		return false;
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
-	if (o->kind == RG_ACTIVE_THERE)
+	if (!rg_is_member(&rg->cluster, o->nodeid))
+		clu_buf_printf(&remedy->text, "start hawser.target on %s; if that node is off, disable and enable %s",
+			rg_node_name(rg, o->nodeid), s->name);
+	else if (o->kind == RG_ACTIVE_THERE)
 		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
 			rg_preflight_remedy(rg, o));
 	else

@@ -41,6 +41,13 @@ struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid)
 	return NULL;
 }
 
+bool rg_is_member(const struct rg_cluster *c, uint32_t nodeid)
+{
+	const struct rg_node *n = rg_node_find(c, nodeid);
+
+	return n && n->present;
+}
+
 bool rg_takes_part(const struct rg_node *n)
 {
 	return n && n->present && n->ready && !n->leaving && !n->lost;

@@ -341,6 +341,66 @@ static void an_added_disk_waits_until_the_node_that_has_it_is_fenced(void **stat
 	w_free(w);
 }
 
+static void an_added_disk_is_not_mounted_because_its_holder_shuts_down(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, "D");
+	w_ends(w, 2);
+	assert_false(w_active(w, 1, "fs:f"));
+	assert_non_null(strstr(w_told(w, 1, DB)->remedy, "start hawser.target on n2"));
+	w->with_preflight = true;
+	w_up(w, 2);
+	answer_all(w, NULL);
+	assert_true(w_active(w, 1, "fs:f"));
+	w_free(w);
+}
+
+static void a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down(void **state)
+{
+	for (int by_fencing = 0; by_fencing < 2; by_fencing++) {
+		struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, NULL);
+
+		w_op(w, 1, "enable", DB, 1);
+		answer_all(w, "D");
+		w_ends(w, 2);
+		w_expect(w, DB, RG_STOPPED, 0);
+		if (by_fencing)
+			w_fenced(w, 2, "agent");
+		else
+			w_op(w, 1, "enable", DB, 1);
+		answer_all(w, NULL);
+		w_expect(w, DB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
+static void a_failover_waits_for_no_node_that_has_left(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
+
+	check_again(w, "D");
+	w_ends(w, 2);
+	w_ends(w, 1);
+	answer_all(w, NULL);
+	w_expect(w, DB, RG_STARTED, 3);
+	w_free(w);
+}
+
+static void a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, "D");
+
+	w_op(w, 1, "enable", DB, 2);
+	answer_all(w, "D");
+	w_expect(w, DB, RG_STARTED, 2);
+	w_ends(w, 2);
+	answer_all(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_failover_knows_of_a_mount_from_the_kernels_event(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
@@ -583,6 +643,10 @@ int main(void)
 		cmocka_unit_test(a_relocation_stops_nothing_before_fresh_answers),
 		cmocka_unit_test(without_an_interval_the_members_still_say_what_is_active),
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
+		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
+		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
+		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),
+		cmocka_unit_test(a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node),
 		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
 		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),
 		cmocka_unit_test(a_member_outside_of_the_domain_is_told_which_names_may_be_its_own),

@@ -141,9 +141,10 @@ class Pair:
 
     def works(self, nodes=None):
         """The nodes have verified all records once more, and the web server answers."""
-        goals = [(node, self.batches(node) + 2) for node in nodes or self.nodes]
+        nodes = nodes or self.nodes
+        goals = [(node, self.batches(node) + 2) for node in nodes]
         self.wait(lambda: all(self.batches(node) >= goal for node, goal in goals))
-        assert self.run(self.nodes[:1], "until curl -fs http://10.78.0.200/; do sleep 3; done") == ["hello\n"]
+        assert self.run(nodes[:1], "until curl -fs http://10.78.0.200/; do sleep 3; done") == ["hello\n"]
 
     def crash(self, node):
         node.kill()

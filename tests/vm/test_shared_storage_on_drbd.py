@@ -13,7 +13,7 @@ pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 DRBD_PAGE = PAGE.parents[2] / "doc/guide/drbd.md"
 # Takes all memory again and again, while this node's own server has to write its dirty pages.
 PRESSURE = """(echo 1000 >/proc/self/oom_score_adj; until tail /dev/zero; sleep 20; [ -e written ]; do :; done) &
-yes | head -c 60M >/srv/www/large && sync /srv/www/large; touch written; wait
+yes | head -c 16M >/srv/www/large && sync /srv/www/large; touch written; wait
 grep '^oom_kill [1-9]' /proc/vmstat"""
 
 
@@ -23,7 +23,8 @@ class Mirror(Pair):
     here = {**HERE, "/dev/disk/by-id/DISK": "/dev/gnbd/data",
             "/dev/sdb": "/dev/vda", "198.51.100.": "10.78.0.",
             "/usr/libexec": vm_light.STAGE + "/libexec", "mkfs.ext4 /dev/drbd0 && ": "",
-            "protocol C;": "protocol C; ping-timeout 80;",
+            "protocol C;": "protocol C; ping-timeout 80;", "stonith;": "stonith; c-plan-ahead 0; resync-rate 20M;",
+            "primary --force r0": "new-current-uuid --clear-bitmap r0/0",  # the empty disks are equal
             'instances="all"': 'instances="all" depend="service:disk" depend_mode="soft"'}
 
     def export(self):
@@ -52,9 +53,23 @@ def test_survival_counts_the_standby_s_server(site):
                ("n2", "systemctl start gnbd_serv")])
 
 
-def test_importer_inherits_the_export_and_runs_out_of_memory(site):
-    site.type([("n1", "clusvcadm -r disk"), ("n2", PRESSURE),
-               ("n1", "yes | cmp -n 60M - /srv/www/large && rm /srv/www/large")])
+def test_importer_inherits_the_export(site):
+    site.type([("n1", "systemctl stop rgmanager")])
+    site.works(site.nodes[1:])
+
+
+def test_last_server_restarts_its_daemons(site):
+    """LVM starts before rgmanager, and reads every disk."""
+    site.type([("n2", "systemctl restart fenced")])
+    site.works(site.nodes[1:])
+
+
+def test_last_server_reboots(site):
+    """The stop of lvmlocks reads every disk too."""
+    site.shut_down(site.nodes[1])
+    site.boot(site.nodes[1:])
+    site.works(site.nodes[1:])
+    site.type([("n1", "systemctl start rgmanager")])
     site.works()
 
 
@@ -64,13 +79,6 @@ def test_crash_of_the_server(site):
     site.works(site.nodes[:1])
 
 
-def test_last_server_restarts_its_daemons(site):
-    """LVM starts before rgmanager, and reads every disk."""
-    site.type([("n1", "systemctl restart fenced")])
+def test_server_that_imports_its_export_runs_out_of_memory(site):
+    site.type([("n1", PRESSURE)])
     site.works(site.nodes[:1])
-
-
-def test_last_server_shuts_down_and_both_start(site):
-    site.shut_down(site.nodes[0])
-    site.boot(site.nodes)
-    site.works()

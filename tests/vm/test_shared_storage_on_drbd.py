@@ -46,10 +46,11 @@ def the_page_is_typed(network, tmp_path_factory):
 
 def test_survival_counts_the_standby_s_server(site):
     site.await_standby(site.nodes[1])
-    site.type([("all", "clustat --survival && ! clustat --survival | grep 'needs the disk'"),
+    site.type([("all", "until clustat --survival >said; grep 'disk moves to n2' said; do sleep 10; done"),
+               ("all", "! grep 'needs the disk' said"),
                ("n2", "systemctl stop gnbd_serv"),
                ("all", "until clustat --survival | grep 'web.*needs the disk data'; do sleep 10; done"),
-               ("all", "clustat --problems | grep 'n2 could not run service:disk'"),
+               ("all", "until clustat --problems | grep 'n2 could not run disk'; do sleep 10; done"),
                ("n2", "systemctl start gnbd_serv")])
 
 
@@ -59,16 +60,16 @@ def test_importer_inherits_the_export(site):
 
 
 def test_last_server_restarts_its_daemons(site):
-    """LVM starts before rgmanager, and reads every disk."""
-    site.type([("n2", "systemctl restart fenced")])
-    site.works(site.nodes[1:])
+    """LVM starts before rgmanager, and reads every disk. The mirror then waits for both nodes."""
+    site.type([("n2", "systemctl restart fenced"), ("n1", "systemctl start rgmanager")])
+    site.works()
 
 
 def test_last_server_reboots(site):
     """The stop of lvmlocks reads every disk too."""
+    site.type([("n1", "systemctl stop rgmanager")])
     site.shut_down(site.nodes[1])
     site.boot(site.nodes[1:])
-    site.works(site.nodes[1:])
     site.type([("n1", "systemctl start rgmanager")])
     site.works()
 

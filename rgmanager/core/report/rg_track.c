@@ -12,6 +12,7 @@
 #include "rg_router_report.h"
 
 #define FIRST_RESULT_MS 10000 /* the longest wait of a joining node */
+#define BLIP_MS 3500 /* Ethernet negotiates for up to 3 s, and <ip> fails after 4 */
 #define LINK_SPREAD_MS 200 /* a switch that fails takes the links of all nodes, but not at the same moment */
 
 struct fitness {
@@ -264,11 +265,18 @@ static bool is_worse(const struct fitness *a, const struct fitness *b)
 	return a->ability != b->ability ? a->ability > b->ability : a->shortfall > b->shortfall;
 }
 
-/* Within this time, all nodes notice a change that hits them all. */
-static uint64_t spread_ms(const struct tracked *t, const struct fitness *now)
+static bool is_exclusive(void *ctx, const struct rg_resource *r)
+{
+	return clu_res_is_exclusive(&r->res);
+}
+
+/* Within this time, all nodes notice a change that hits them all. A disk or an <ip> does not move for a blip. */
+static uint64_t spread_ms(const struct tracked *t, const struct rg_svc *s, const struct fitness *now)
 {
 	uint64_t longest = 0;
 
+	if (now->ability == RG_UNABLE && rg_each_resource(s->policy, is_exclusive, NULL))
+		return BLIP_MS;
 	if (now->ability == RG_UNABLE || t->told.ability == RG_UNABLE)
 		return LINK_SPREAD_MS;
 	for (unsigned i = 0; i < t->tracks.n; i++) {
@@ -293,7 +301,7 @@ static void tell(struct rg *rg, struct tracked *t, struct rg_svc *s)
 	struct fitness now = measure(t);
 	bool could_move_it = rg_state_active(s->state) &&
 			     (s->owner == rg->self ? is_worse(&now, &t->told) : is_worse(&t->told, &now));
-	uint64_t due_ms = rg->now_ms + (could_move_it ? spread_ms(t, &now) : 0);
+	uint64_t due_ms = rg->now_ms + (could_move_it ? spread_ms(t, s, &now) : 0);
 
 	if (!t->tell_ms || due_ms < t->tell_ms)
 		t->tell_ms = due_ms;

@@ -10,6 +10,7 @@
 
 #include "rg_device.h"
 #include "rg_preflight.h"
+#include "rg_router_report.h"
 #include "rg_world.h"
 
 #define DB "service:db"
@@ -570,6 +571,42 @@ static void a_service_leaves_only_for_an_abler_node(void **state)
 	w_free(w);
 }
 
+static void report_link(struct world *w, unsigned node, bool lost)
+{
+	const struct rg_router_report report = { .name = "r", .lacks_link = lost };
+	const struct clu_device said = { .what = RG_DEVICE_SURVEY, .data = &report, .len = sizeof(report) };
+
+	w_step(w, node, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
+	w_run(w);
+}
+
+static void pass_time(struct world *w, uint64_t ms)
+{
+	w_time(w, ms);
+	answer_all(w, NULL);
+}
+
+static void only_a_router_without_other_addresses_moves_for_a_blip(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='web' domain='d'><lvs name='r'/></service>" TAIL, NULL);
+
+	report_link(w, 1, true);
+	pass_time(w, 300);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+
+	w = checked(HEAD("1") DOMAINS "<service name='web' domain='d'><lvs name='r'/>" RES "</service>" TAIL, NULL);
+	report_link(w, 1, true);
+	pass_time(w, 3000);
+	report_link(w, 1, false);
+	pass_time(w, 3000);
+	assert_false(w_logged(w, "n2 start"));
+	report_link(w, 1, true);
+	pass_time(w, 3600);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
@@ -659,6 +696,7 @@ int main(void)
 		cmocka_unit_test(a_volume_that_is_active_elsewhere_blocks_the_start),
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
 		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),
+		cmocka_unit_test(only_a_router_without_other_addresses_moves_for_a_blip),
 		cmocka_unit_test(a_service_leaves_for_a_node_that_was_repaired_after_a_failed_start),
 		cmocka_unit_test(a_failback_window_stops_nothing_before_the_members_have_checked),
 		cmocka_unit_test(beside_the_last_release_the_answers_are_advice),

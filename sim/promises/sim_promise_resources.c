@@ -37,7 +37,7 @@ static bool is_behind(const struct rg *rg, const struct rg_svc *s)
 {
 	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) || rg_frozen_dependent(&rg->cluster, s) ||
 	       (s->local->tree && s->local->tree->has_old_name) ||
-	       rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
+	       rg_lasting_claim(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
 }
 
 /* By its __max_failures and __failure_expire_time, the resource's failed checks never add up. */

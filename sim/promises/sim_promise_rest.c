@@ -276,6 +276,26 @@ static sim_nodes nodes_with_room(struct sim_world *w, struct rg *rg, const struc
 	return nodes;
 }
 
+static bool is_identity(void *identity, const struct rg_resource *r)
+{
+	return !strcmp(r->identity, identity);
+}
+
+/* The resource's stop has failed on that node, as a part of any service. */
+static bool stop_has_failed(const struct sim_world *w, const struct rg *rg, const struct rg_entry *e)
+{
+	const struct resource *r = sim_resource(w, e->identity);
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+
+		if (o->state == RG_FAILED && rg_may_be_active_on(o, e->nodeid) &&
+			rg_each_resource(o->policy, is_identity, (char *)e->identity))
+			return true;
+	}
+	return r && r->failed & SIM_FAILED_STOP;
+}
+
 /* The nodes from which a true claim bars it: the holder may be active, or a stop of the resource has failed. */
 static sim_nodes nodes_claimed(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
 {
@@ -284,17 +304,11 @@ static sim_nodes nodes_claimed(const struct sim_world *w, const struct rg *rg, c
 	for (unsigned i = 1; i <= w->n_nodes; i++) {
 		const struct rg_entry *e = rg_claim_against(&rg->cluster, s, w->node[i].nodeid);
 		const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
-		const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
 
-		if ((holder && rg_may_be_active_on(holder, e->nodeid)) || (r && r->failed & SIM_FAILED_STOP))
+		if ((holder && rg_may_be_active_on(holder, e->nodeid)) || (e && stop_has_failed(w, rg, e)))
 			nodes |= SIM_BIT(i);
 	}
 	return nodes;
-}
-
-static bool is_identity(void *identity, const struct rg_resource *r)
-{
-	return !strcmp(r->identity, identity);
 }
 
 static bool is_disk_of(void *other_policy, const struct rg_resource *r)

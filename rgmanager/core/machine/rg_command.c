@@ -48,7 +48,7 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 		*why = "the service that it depends on is not started";
 		return RG_EDEPEND;
 	}
-	if (rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, s->owner))) {
+	if (rg_lasting_claim(&rg->cluster, rg_claim_against(&rg->cluster, s, s->owner))) {
 		*why = RG_WHY_CLAIMED;
 		return RG_EAGAIN;
 	}

@@ -132,7 +132,16 @@ static bool is_active_elsewhere(struct rg *rg, struct rg_svc *s, uint32_t node)
 	return true;
 }
 
-/* A request does not wait for an entry that only an operator can release. */
+static void hold_back(struct rg *rg, struct rg_svc *s, bool ends_recovery, int code, const char *why)
+{
+	if (s->state == RG_RECOVERING && ends_recovery) {
+		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
+		rg_svc_arm(s, true);
+	}
+	rg_svc_answer(rg, s, code, why);
+}
+
+/* Neither a request nor a recovery waits for an entry that only an operator can release. */
 static void answer_if_held(struct rg *rg, struct rg_svc *s, uint32_t node)
 {
 	struct rg_entry e;
@@ -142,8 +151,8 @@ static void answer_if_held(struct rg *rg, struct rg_svc *s, uint32_t node)
 		return;
 	own = !strcmp(e.svc, s->name);
 	/* Its own claims end with the stop that has just been reported. */
-	if (e.certainty == RG_CLAIMED && !own && rg_claim_lasts(&rg->cluster, &e))
-		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
+	if (e.certainty == RG_CLAIMED && !own && rg_lasting_claim(&rg->cluster, &e))
+		hold_back(rg, s, rg_has(&rg->cluster, RG_F_LEDGER), RG_EAGAIN, RG_WHY_CLAIMED);
 	else if (e.certainty != RG_CLAIMED && own)
 		rg_svc_answer(rg, s, RG_EAGAIN, "it may still be active on another node; clusvcadm --why names it");
 }
@@ -159,7 +168,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 		node = rg_choose(&rg->cluster, s, &why, &why_not);
 	if (!node && s->home && s->target != s->home) {
 		/* Also when it does not fit at this moment it was not tried in vain: all that is missing is room. */
-		rg_route_allow_home(s);
+		rg_route_allow(s, s->home);
 		if (rg_rate(&rg->cluster, s, s->home, &fit) != RG_ILLEGAL && fit == RG_FITS) {
 			node = s->home;
 			rg_route_aim(s, node);
@@ -168,7 +177,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && s->req_verb)
+	if (node && (s->req_verb || (s->state == RG_RECOVERING && rg->cluster.claims.n)))
 		answer_if_held(rg, s, node);
 	if (node && !rg_active_elsewhere(s, node))
 		clear_the_way(rg, s, node);
@@ -522,11 +531,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (s->init_wait.n)
 		return;
 	if (!rg_depend_met(&rg->cluster, s)) {
-		if (s->state == RG_RECOVERING) {
-			rg_svc_apply(rg, s, RG_E_HOLD, 0, "dependency missing");
-			rg_svc_arm(s, true);
-		}
-		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
+		hold_back(rg, s, true, RG_EDEPEND, "dependency missing");
 		return;
 	}
 	if (!rg_is_paused(&rg->cluster, s) && (!s->planned || rg_answers_are_fresh(rg, s)))

@@ -102,6 +102,8 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 		struct rg_svc *s = rg->cluster.svcs[i];
 
 		rg_ids_del(&s->init_wait, l->nodeid);
+		if (rg_has(&rg->cluster, RG_F_LEDGER) && s->home != l->nodeid) /* a failed start says nothing of its next boot */
+			rg_route_allow(s, l->nodeid);
 		if (s->moving == l->nodeid)
 			rg_ledger_apply(s, l->nodeid, RG_L_NODE_LOST);
 	}

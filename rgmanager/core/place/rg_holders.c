@@ -23,11 +23,6 @@ const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct
 	return NULL;
 }
 
-bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e)
-{
-	return rg_lasting_claim(c, e);
-}
-
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_svc *o = s;
@@ -35,7 +30,7 @@ bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 	for (unsigned i = 0; i < c->claims.n; i++) {
 		const struct rg_entry *e = rg_claim_against(c, o, o->owner);
 
-		if (!e || rg_claim_lasts(c, e))
+		if (!e || rg_lasting_claim(c, e))
 			return false;
 		o = rg_svc_find(c, e->svc);
 		if (o == s || o->state != RG_STARTED)
@@ -52,7 +47,7 @@ void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct 
 	if (!c->claims.n || !s->policy || !rg_has(c, RG_F_ANSWERS))
 		return;
 	for (unsigned i = 0; i < c->n_nodes; i++) {
-		if (places[i].nodeid != s->owner && rg_claim_lasts(c, rg_claim_against(c, s, places[i].nodeid)))
+		if (places[i].nodeid != s->owner && rg_lasting_claim(c, rg_claim_against(c, s, places[i].nodeid)))
 			why[i] = "its start there would wait for the stop of a resource";
 	}
 	(void)rg_place_avoid(c, s, places, RG_LESS_ABLE, why);

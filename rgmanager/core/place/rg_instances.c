@@ -22,18 +22,14 @@ static bool is_former(const struct rg_svc *s, const struct rg_svc *other)
 	return other->gone && may_be_active(other) && clu_instances_akin(s->name, other->name);
 }
 
-static bool is_started(const struct rg_svc *s)
-{
-	return s && s->policy && s->state == RG_STARTED;
-}
-
 /* A service that s depends on, whose instance on that node is not started; NULL: none. or_starting: that is enough. */
 static const char *missing_instance(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, bool or_starting)
 {
 	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next) {
 		const struct rg_svc *o = ref->local ? rg_svc_for_node(c, ref->name, nodeid) : NULL;
+		bool runs = o && ((o->policy && o->state == RG_STARTED) || (or_starting && o->state == RG_STARTING));
 
-		if (ref->local && !is_started(o) && !(or_starting && o && o->state == RG_STARTING))
+		if (ref->local && !runs)
 			return ref->name;
 	}
 	return NULL;

@@ -140,7 +140,6 @@ const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct
 const struct rg_entry *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* The claim that an operator must end before e can end: e itself, or one that its holder waits for. NULL: none. */
 const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e);
-bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_entry *e); /* no stop is to be expected; accepts NULL */
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* started services wait in a circle with it */
 bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s); /* no rule moves it: that would do harm */
 const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps its former definition; NULL: it does not */

@@ -206,11 +206,6 @@ bool rg_copy_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 /* ---- for people ---- */
 
-static void append_accept_loss(const struct rg_svc *s, struct clu_remedy *remedy)
-{
-	clu_remedy_add(remedy, CLU_DO_PROMOTE, s->name);
-}
-
 static bool waits_for_copy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what)
 {
 	const struct rg_sync *y = s->sync;
@@ -258,7 +253,7 @@ bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struc
 	}
 	if (!(s->state == RG_STARTED ? !y->confirmed || !y->record.set.n : rg_wants_to_start(s)) || !waits_for_copy(c, s, what))
 		return false;
-	append_accept_loss(s, remedy);
+	clu_remedy_add(remedy, CLU_DO_PROMOTE, s->name);
 	return true;
 }
 

@@ -81,7 +81,7 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
 	const struct rg_entry *claim = rg_claim_against(&rg->cluster, s, rg->self);
 
-	if (!frozen && claim && !rg_claim_lasts(&rg->cluster, claim)) {
+	if (!frozen && claim && !rg_lasting_claim(&rg->cluster, claim)) {
 		raise_to(r, APPLYING);
 		return;
 	}

@@ -70,9 +70,9 @@ void rg_route_pass_over(struct rg_svc *s, uint32_t nodeid)
 	rg_ids_add(&s->tried, nodeid);
 }
 
-void rg_route_allow_home(struct rg_svc *s)
+void rg_route_allow(struct rg_svc *s, uint32_t nodeid)
 {
-	rg_ids_del(&s->tried, s->home);
+	rg_ids_del(&s->tried, nodeid);
 }
 
 void rg_route_allow_all(struct rg_svc *s)

@@ -20,7 +20,7 @@ void rg_route_leave(struct rg_svc *s, uint32_t target);
 void rg_route_set_home(struct rg_svc *s, uint32_t home); /* 0: it has no last resort */
 void rg_route_start_failed(struct rg_svc *s); /* on its owner: it is recovered on another node */
 void rg_route_pass_over(struct rg_svc *s, uint32_t nodeid);
-void rg_route_allow_home(struct rg_svc *s);
+void rg_route_allow(struct rg_svc *s, uint32_t nodeid);
 void rg_route_allow_all(struct rg_svc *s);
 void rg_route_migrate(struct rg_svc *s, uint32_t target); /* a migration begins; 0: its result has arrived */
 void rg_route_forget_migration(struct rg_svc *s); /* without a result: the caller has the guest stopped at the target */

@@ -364,6 +364,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 		l->inited = true;
 		l->init_failed = l->op.failed;
 		l->active = l->active && l->op.failed;
+		l->rebuild = l->rebuild || (l->next && !l->op.failed); /* the former tree was kept only for this stop */
 		return;
 	}
 	l->stop_failed = l->op.failed;

@@ -339,10 +339,13 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		fdom_on_pair(d, msg->from, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_NOTHING:
-	case _HAWSER__FDOM_KIND_IS_INT_SIZE:
-	default:
 		d->local.ignored++;
 		break;
+	case _HAWSER__FDOM_KIND_IS_INT_SIZE:
+	default:
+		/* A later release's message changes nothing, so the master is not handed over either. */
+		d->local.ignored++;
+		return false;
 	}
 	fdom_master_update(d);
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_JOIN)

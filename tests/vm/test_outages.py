@@ -86,8 +86,9 @@ def test_gfs2_loses_no_record_in_five_outages_of_the_switch(guests, tmp_path):
     for node in site.nodes:
         node.sh("touch /run/enough")
         site.finish(node, writers.jobs[node])
-    stored = set(first.sh("cat /run/data/records").out.split())
-    assert {record for node in site.nodes for record in writers.records(node)} <= stored
+    # A fenced writer can leave a part of its last record, without the newline.
+    stored = first.sh("cat /run/data/records").out
+    assert not [record for node in site.nodes for record in writers.records(node) if record + "\n" not in stored]
     vm_light.each(site.nodes, "umount /run/data")
     first.sh("fsck.gfs2 -n /dev/vda", 300)
 

@@ -45,12 +45,11 @@ CONF = """<cluster name="shop" config_version="1"><cman expected_votes="3"/>
 # The test pulls the plug itself.
 AGENT = "#!/bin/sh\ngrep -Eq '^(action|option)=(status|monitor|metadata)' || echo off >>%s/fencings\n"
 # An emulated node may miss the deadline of a tool. A request goes on then, and the test waits for its effect.
-# While its agent misses the deadline of `position`, a switchover is refused.
 SHELL = """cd /run; top=%s
 again() { for _ in 1 2 3 4 5; do "$@" && return; sleep 2; done; return 1; }
 clusvcadm() {
     until nice -n -20 clusvcadm "$@" >said 2>&1 || grep 'no answer within the deadline' said; do
-        grep -E 'Could not connect|no standby that is in sync' said && sleep 5 || { cat said; return 1; }
+        grep 'Could not connect' said || { cat said; return 1; }
     done
 }
 await() { until eval "$1"; do sleep 3; done; }

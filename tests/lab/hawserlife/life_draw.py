@@ -31,9 +31,6 @@ def draw_shape(dice: random.Random, only: Collection[str] = ()) -> Shape:
                   proxy=dice.choice(SPELLINGS[1:]) if chance(0.5) else "none",
                   disks="ocf" if chance(0.3) else "native", addresses="ocf" if chance(0.2) else "native",
                   enabled=chance(0.5), override=chance(0.4), fstab=chance(0.4), outside=chance(0.5) * (nodes - 1) // 2)
-    # A node that boots with the last release mounts these disks for its enabled units. No other node can prevent that.
-    if shape.released and shape.enabled:
-        shape = dataclasses.replace(shape, fstab=0)
     # Under the last release, this database does not listen on such an address, so no site can have begun so.
     return dataclasses.replace(shape, released=0) if shape.db == "native" and shape.addresses == "ocf" else shape
 

@@ -151,7 +151,6 @@ const char *rg_mode_name(enum rg_mode mode);
 void rg_roles_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x);
 int rg_roles_split(struct rg_rm *rm, struct clu_buf *findings); /* a part of rg_rm_upgrade() */
 void rg_role_name(const char *service, enum rg_role role, char ret[RG_NAME_MAX]); /* from the name in either role */
-const struct clu_node *rg_outer_resource(const struct clu_node *service); /* NULL: it has none, or several */
 
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */

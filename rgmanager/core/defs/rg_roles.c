@@ -39,7 +39,7 @@ void rg_roles_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node 
 	rm->replicated = rm->replicated || p->mode;
 }
 
-const struct clu_node *rg_outer_resource(const struct clu_node *service)
+static const struct clu_node *outer_resource(const struct clu_node *service) /* NULL: it has none, or several */
 {
 	const struct clu_node *outer = clu_node_child(service, NULL);
 
@@ -58,7 +58,7 @@ static const char *obstacle(const struct rg_policy *p)
 {
 	char name[RG_NAME_MAX];
 
-	if (!rg_outer_resource(p->xml))
+	if (!outer_resource(p->xml))
 		return "it needs exactly one outer resource; nest the others in that one";
 	if (p->instances)
 		return "it also has instances=; remove that";

@@ -138,7 +138,7 @@ const char *rg_inst_value(const struct rg_inst *i, const char *param)
 	return NULL;
 }
 
-const char *rg_inst_field(const struct rg_inst *i, enum clu_res_field field)
+static const char *field_of(const struct rg_inst *i, enum clu_res_field field)
 {
 	return i->type->attrs[field] ? rg_inst_value(i, i->type->attrs[field]) : NULL;
 }
@@ -413,8 +413,8 @@ static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *
 	i->type = res.type;
 	i->exclusive = i->res_id && clu_res_is_exclusive(&res);
 	i->read_only = clu_res_is_read_only(&res);
-	i->device = clu_res_device(&res) ? rg_inst_field(i, CLU_RES_SUBJECT) : NULL;
-	i->address = clu_res_address(&res) ? rg_inst_field(i, CLU_RES_SUBJECT) : NULL;
+	i->device = clu_res_device(&res) ? field_of(i, CLU_RES_SUBJECT) : NULL;
+	i->address = clu_res_address(&res) ? field_of(i, CLU_RES_SUBJECT) : NULL;
 	i->place = malloc(sizeof(*i->place));
 	if (i->place)
 		*i->place = (struct clu_res_place){ res, x, i->parent ? i->parent->place : NULL, .user = i };
@@ -502,7 +502,7 @@ static const char *own_mountpoint(const struct rg_inst *i)
 	const struct rg_meta_param *p = rg_meta_param(i->meta, "mountpoint");
 
 	if (!strcmp(i->meta->type, CLU_RES_OCF))
-		return rg_inst_field(i, CLU_RES_MOUNTPOINT);
+		return field_of(i, CLU_RES_MOUNTPOINT);
 	return p && p->single ? i->values[p - i->meta->params].value : NULL;
 }
 

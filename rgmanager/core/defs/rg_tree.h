@@ -118,7 +118,6 @@ static inline const char *rg_check_action(const struct rg_inst *i)
 
 struct rg_inst *rg_independent_part(struct rg_inst *i);	/* the nearest independent subtree around it; NULL: none */
 struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity);	/* NULL: none; root may be NULL */
-const char *rg_inst_field(const struct rg_inst *i, enum clu_res_field field);
 const char *rg_inst_value(const struct rg_inst *i, const char *param);
 
 /* Index of the action, -1 when the agent does not have it (it then counts as done). */

@@ -59,8 +59,11 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 static const char *node_fault(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not fit,
 	char ret[RG_WHY_MAX])
 {
-	snprintf(ret, RG_WHY_MAX, "%s %s", rg_node_name(rg, nodeid),
-		fit == RG_NO_AGENT ? rg_lack_at(s, nodeid) : rg_why_not_text(fit));
+	const char *exact = fit == RG_NO_AGENT ? rg_lack_at(s, nodeid) : NULL;
+
+	if (fit == RG_NOT_IN_SYNC && s->sync && rg_copy_is_in_sync(s->sync, nodeid))
+		exact = rg_copy_excludes(&rg->cluster, s, nodeid);
+	snprintf(ret, RG_WHY_MAX, "%s %s", rg_node_name(rg, nodeid), exact ? exact : rg_why_not_text(fit));
 	return ret;
 }
 

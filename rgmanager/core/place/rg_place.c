@@ -16,7 +16,7 @@ bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s
 	return false;
 }
 
-bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+static bool lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_lack *e = rg_lack_find(s->lacks, s->n_lacks, nodeid);
 
@@ -32,7 +32,7 @@ bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s)
 	for (unsigned i = 0; i < c->n_nodes; i++) {
 		if (!rg_takes_part(&c->nodes[i]))
 			continue;
-		if (!rg_lack_bars(c, s, c->nodes[i].nodeid))
+		if (!lack_bars(c, s, c->nodes[i].nodeid))
 			return false;
 		any = true;
 	}
@@ -130,7 +130,7 @@ enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc
 		return RG_NOT_MEMBER;
 	if (rg_is_drained(c, n->nodeid))
 		return RG_DRAINED;
-	if (rg_lack_bars(c, s, n->nodeid))
+	if (lack_bars(c, s, n->nodeid))
 		return RG_NO_AGENT;
 	if (c->required_version >= RG_REPLICATION_SINCE && rg_copy_excludes(c, s, n->nodeid))
 		return RG_NOT_IN_SYNC;

@@ -154,6 +154,7 @@ bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s); /*
 const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */
+const char *rg_copy_excludes(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* why; NULL: it does not */
 /* What becomes of a replicated service if its primary's node leaves now. */
 enum rg_succession {
 	RG_SUCCESSION_SETTLED, /* a standby is in sync, or no other member with a copy stays */
@@ -169,7 +170,6 @@ const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t node
 uint32_t rg_only_failing_node(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* Missing agents */
-bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */
 bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s); /* no member can run it for want of agents */
 /* Is there a candidate, other than this node, that may have all agents? */
 bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);

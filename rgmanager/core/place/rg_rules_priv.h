@@ -74,7 +74,6 @@ const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struc
 const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* rg_promotable.c */
-const char *rg_copy_excludes(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* why; NULL: it does not */
 void rg_place_by_copies(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 bool rg_copy_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 void rg_describe_copy(const struct rg_cluster *c, const struct rg_svc *replica, Hawser__RgServiceInfo *ret);

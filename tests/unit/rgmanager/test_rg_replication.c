@@ -246,7 +246,7 @@ static void a_failing_agent_bars_a_switchover_but_no_failover(void **state)
 
 	w->position[2] = "";
 	w_time(w, 2000);
-	assert_op(w, 1, "relocate", 2, RG_ERELO, "");
+	assert_op(w, 1, "relocate", 2, RG_ERELO, "n2 has a copy whose agent fails");
 	assert_false(w_logged(w, "demote"));
 	w_crash(w, 1);
 	w_fenced(w, 1, "agent");

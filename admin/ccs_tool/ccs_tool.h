@@ -61,6 +61,7 @@ enum ccs_how {
  */
 int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, unsigned how);
 int ccs_tool_confirm_in_force(void); /* CCS_WAIT without a new version; returns as ccs_tool_propose() */
+int ccs_tool_confirm_votes(void); /* waits for the arbiter's; 0 or CCS_UNCONFIRMED */
 int ccs_tool_check_base(uint64_t in_force, uint64_t base_version); /* 0, or -ESTALE, which is printed */
 /* The document in force on this node, from ccsd, else the file. Prints what is wrong. */
 int ccs_tool_in_force(struct clu_conf **ret);

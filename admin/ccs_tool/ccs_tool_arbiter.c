@@ -5,7 +5,6 @@
 
 #include <ctype.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,8 +13,6 @@
 #include "clu_path.h"
 
 #define INSTALL_S 600 /* ssh may ask for passwords */
-#define LOOK_S 10
-#define VOTE_S 45
 
 /* It becomes the name of a folder, and a word for ssh. */
 static bool is_host(const char *host)
@@ -80,42 +77,4 @@ int ccs_arbiter_install(const struct ccs_doc *d)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);
 	return r < 0 ? r : ccs_arbiter_certify(xmlDocGetRootElement(d->xml), NULL);
-}
-
-/* Appends the names of the members without the vote. */
-static void list_lacking(struct clu_buf *ret)
-{
-	const char *const argv[] = { HAWSER_SBIN_DIR "/cman_tool", "nodes", "--json", NULL };
-	struct clu_buf out = CLU_BUF_INIT;
-	json_t *nodes = clu_capture(argv, LOOK_S, &out, NULL) == 0 ? json_loads(clu_buf_text(&out), 0, NULL) : NULL;
-
-	if (!nodes)
-		clu_buf_str(ret, "this node");
-	for (size_t i = 0; i < json_array_size(nodes); i++) {
-		const json_t *node = json_array_get(nodes, i);
-
-		if (json_is_true(json_object_get(node, "member")) && !json_integer_value(json_object_get(node, "qnetd_votes")))
-			clu_buf_printf(ret, "%s%s", ret->len ? ", " : "", json_string_value(json_object_get(node, "name")));
-	}
-	json_decref(nodes);
-	clu_buf_free(&out);
-}
-
-int ccs_arbiter_await_votes(void)
-{
-	struct clu_buf lacking = CLU_BUF_INIT;
-
-	for (unsigned waited = 0; waited < VOTE_S; waited++) {
-		clu_buf_free(&lacking);
-		list_lacking(&lacking);
-		if (!lacking.len) {
-			puts("The arbiter votes for every member.");
-			return 0;
-		}
-		(void)poll(NULL, 0, 1000);
-	}
-	(void)ccs_fail("the arbiter does not vote for %s: see corosync-qdevice.log there; \"ccs_tool rollback\" undoes the change",
-		clu_buf_text(&lacking));
-	clu_buf_free(&lacking);
-	return CCS_UNCONFIRMED;
 }

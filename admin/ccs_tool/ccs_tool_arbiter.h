@@ -11,8 +11,6 @@ xmlNode *ccs_arbiter_set(struct ccs_doc *d, const char *host);
 /* Starts the document's arbiter, and gives each node the certificate. 0 or a negative errno. */
 int ccs_arbiter_install(const struct ccs_doc *d);
 
-/* Waits until the arbiter votes for every member. 0 or CCS_UNCONFIRMED. */
-int ccs_arbiter_await_votes(void);
 /* The part of ccs_arbiter_install() that touches machines: the arbiter, and the node `only` or with NULL all nodes. */
 int ccs_arbiter_certify(const xmlNode *root, const char *only);
 

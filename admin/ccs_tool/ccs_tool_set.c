@@ -317,7 +317,7 @@ int ccs_tool_set(int argc, char **argv)
 	if (!run.ran)
 		return code || !help;
 	if (!code && run.awaits_votes)
-		code = ccs_arbiter_await_votes();
+		code = ccs_tool_confirm_votes();
 	if ((!code || code == CCS_UNCONFIRMED) && !run.changed)
 		fputs("Unchanged.\n", run.out);
 	else if (!code || code == CCS_UNCONFIRMED)

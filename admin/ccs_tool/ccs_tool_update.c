@@ -101,7 +101,7 @@ static void print_confirmation(void *ctx, enum ccs_confirm_line kind, const char
 int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, unsigned how)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
-	const struct ccs_confirm confirm = { how & CCS_WAIT, print_confirmation, NULL };
+	struct ccs_confirm confirm = { .wait = how & CCS_WAIT, .say = print_confirmation };
 	Hawser__CcsdAnswer *a = NULL;
 	char who[256];
 	int r;
@@ -113,6 +113,7 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	q.who = who;
 	q.document.data = (uint8_t *)data;
 	q.document.len = len;
+	ccs_confirm_prepare(&confirm, data, len);
 	r = send_request(&q, &a);
 	if (r < 0)
 		say_why(r, a, file);
@@ -175,7 +176,7 @@ int ccs_tool_in_force(struct clu_conf **ret)
 
 int ccs_tool_confirm_in_force(void)
 {
-	const struct ccs_confirm confirm = { true, print_confirmation, NULL };
+	const struct ccs_confirm confirm = { .wait = true, .say = print_confirmation };
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	const void *data;
@@ -190,6 +191,16 @@ int ccs_tool_confirm_in_force(void)
 	r = ccs_confirm(&confirm, data, len) ? 0 : CCS_UNCONFIRMED;
 	clu_conf_unref(conf);
 	return r;
+}
+
+int ccs_tool_confirm_votes(void)
+{
+	const struct ccs_confirm confirm = { .say = print_confirmation };
+
+	if (!ccs_confirm_votes(&confirm, CCS_CONFIRM_VOTES_MS))
+		return CCS_UNCONFIRMED;
+	puts("The arbiter votes for every member.");
+	return 0;
 }
 
 struct update {

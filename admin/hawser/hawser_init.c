@@ -258,7 +258,7 @@ static enum hawser_exit init(const struct hawser_args *a)
 		return HAWSER_FAILED;
 	if ((code = start(&s)))
 		return code;
-	if (task_first(s.root, "qdevice") && ccs_arbiter_await_votes())
+	if (task_first(s.root, "qdevice") && ccs_tool_confirm_votes())
 		return HAWSER_NOT_IN_FORCE;
 	printf("The cluster %s runs. Next:\n  hawser add               lists the kinds of services\n", a->operands[0]);
 	print_next(&s);

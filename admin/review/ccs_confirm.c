@@ -13,6 +13,7 @@
 #include "clu_client.h"
 #include "clu_conf.h"
 #include "clu_resource.h"
+#include "cman_info.h"
 #include "cman_outcome.h"
 #include "rgmanager.pb-c.h"
 
@@ -20,6 +21,7 @@
 #define DAEMONS_WAIT_MS 5000u
 #define SERVICES_MS 2000u /* for an answer, and for the resources to accept their definitions */
 #define SERVICES_WAIT_MS 600000u /* for services to stop and start */
+#define VOTES_MS 15000u /* for corosync-qdevice to restart and connect */
 #define FIRST_PAUSE_MS 4u
 #define LONGEST_PAUSE_MS 250u
 
@@ -120,6 +122,67 @@ static bool confirm_by_cmand(const struct ccs_confirm *how, const struct clu_con
 	return confirmed;
 }
 
+/* ---- the arbiter ---- */
+
+/* Appends the names of the members without the vote. */
+static void list_lacking(struct clu_buf *ret)
+{
+	const struct cman_info *info;
+
+	if (cman_info_get(&info) < 0) {
+		clu_buf_str(ret, "this node");
+		return;
+	}
+	for (const struct cman_member *m = info->members; m < info->members + info->n_members; m++)
+		if (m->member && (m->lacks_device || !info->device_votes))
+			clu_buf_printf(ret, "%s%s", ret->len ? ", " : "", m->name);
+}
+
+bool ccs_confirm_votes(const struct ccs_confirm *how, unsigned ms)
+{
+	struct backoff b = { LONGEST_PAUSE_MS, 0 };
+	struct clu_buf lacking = CLU_BUF_INIT;
+	bool confirmed;
+
+	for (list_lacking(&lacking); lacking.len && b.waited_ms < ms; list_lacking(&lacking)) {
+		clu_buf_free(&lacking);
+		back_off(&b);
+	}
+	confirmed = !lacking.len && !lacking.error;
+	if (!confirmed)
+		say(how, CCS_CONFIRM_FINDING,
+			"the arbiter does not vote for %s: see corosync-qdevice.log there; \"ccs_tool rollback\" undoes the change",
+			clu_buf_text(&lacking));
+	clu_buf_free(&lacking);
+	return confirmed;
+}
+
+static bool read_arbiter(char ret[CMAN_ARBITER_LEN])
+{
+	const struct cman_info *info;
+
+	if (cman_info_get_brief(false, &info) < 0)
+		return false;
+	cman_info_end_brief(0);
+	memcpy(ret, info->arbiter, CMAN_ARBITER_LEN);
+	return true;
+}
+
+void ccs_confirm_prepare(struct ccs_confirm *how, const void *data, size_t len)
+{
+	how->knows_arbiter = memmem(data, len, "<qdevice", strlen("<qdevice")) && read_arbiter(how->arbiter);
+}
+
+/* Until the new arbiter votes, the stop of one node of a pair ends quorum. It can also crash qnetd: see doc/corosync.md. */
+static bool confirm_arbiter(const struct ccs_confirm *how)
+{
+	char now[CMAN_ARBITER_LEN];
+
+	if (!how->knows_arbiter || !read_arbiter(now) || !*now || !strcmp(now, how->arbiter))
+		return true;
+	return ccs_confirm_votes(how, how->wait ? CCS_CONFIRM_VOTES_MS : VOTES_MS);
+}
+
 /* ---- services ---- */
 
 static int ask_rgmanager(uint64_t version, bool wait, Hawser__RgAnswer **ret)
@@ -185,6 +248,7 @@ bool ccs_confirm(const struct ccs_confirm *how, const void *data, size_t len)
 
 	if (clu_conf_parse(data, len, "cluster.conf", &conf, &errs) == 0) {
 		confirmed = confirm_by_cmand(how, conf);
+		confirmed = confirm_arbiter(how) && confirmed;
 		confirmed = confirm_services(how, conf) && confirmed;
 	}
 	say(how, CCS_CONFIRM_FINDING, "%s", clu_buf_text(&errs));

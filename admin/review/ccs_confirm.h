@@ -6,7 +6,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define CCS_CONFIRM_MS 30000 /* the longest that it takes without `wait` */
+#include "cman_plan.h"
+
+#define CCS_CONFIRM_MS 45000 /* the longest that it takes without `wait` */
+#define CCS_CONFIRM_VOTES_MS 45000u /* for an arbiter's first vote, with `wait` */
 
 enum ccs_confirm_line {
 	CCS_CONFIRM_FINDING, /* where the version is not in force, and why */
@@ -18,9 +21,17 @@ struct ccs_confirm {
 	bool wait; /* until all services have stopped and started; a member that cannot confirm is a finding too */
 	void (*say)(void *ctx, enum ccs_confirm_line kind, const char *line);
 	void *ctx;
+	char arbiter[CMAN_ARBITER_LEN]; /* with which corosync ran before the update */
+	bool knows_arbiter;
 };
+
+/* Call it before the update is sent. The confirmation then waits for the vote of a new arbiter. */
+void ccs_confirm_prepare(struct ccs_confirm *how, const void *data, size_t len);
 
 /* data: the document that ccsd has agreed on. true: it is in force everywhere. */
 bool ccs_confirm(const struct ccs_confirm *how, const void *data, size_t len);
+
+/* true: the arbiter votes for every member within that time. */
+bool ccs_confirm_votes(const struct ccs_confirm *how, unsigned ms);
 
 #endif

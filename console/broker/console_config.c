@@ -294,6 +294,7 @@ struct console_answer console_config_apply(const struct console_call *c)
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	struct console_answer a = prepare(c, &q);
 	struct clu_buf warning = CLU_BUF_INIT;
+	struct ccs_confirm confirm = { .say = add_line, .ctx = &warning };
 	Hawser__CcsdAnswer *said;
 	char who[64], what[64];
 
@@ -303,12 +304,13 @@ struct console_answer console_config_apply(const struct console_call *c)
 	snprintf(what, sizeof(what), "replace version %" PRIu64, q.base_version);
 	q.who = who;
 	console_audit(c, "configure", what, "started");
+	ccs_confirm_prepare(&confirm, q.document.data, q.document.len);
 	a = ask("replace", q, &said);
 	console_audit(c, "configure", what, a.status == 200 ? "ok" : "failed");
 	if (a.status != 200)
 		return a;
 	clu_buf_str(&warning, said->why);
-	(void)ccs_confirm(&(struct ccs_confirm){ .say = add_line, .ctx = &warning }, q.document.data, q.document.len);
+	(void)ccs_confirm(&confirm, q.document.data, q.document.len);
 	return console_ok(json_pack("{s:I, s:o*}", "version", (json_int_t)said->version, "warning",
 		warning.len ? clu_json_text(clu_buf_text(&warning)) : NULL));
 }

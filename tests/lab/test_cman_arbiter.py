@@ -88,6 +88,15 @@ def test_all_members_move_to_another_arbiter(lab):
     assert [(m["qnetd_votes"], m["settings"]["arbiter"].split(",")[0]) for m in members] == [(1, SECOND)] * 2
 
 
+def test_an_update_ends_when_its_arbiter_votes(lab):
+    for host in ADDRESS, SECOND:
+        conf = lab_conf.raise_version(lab.nodes[0].read(lab_conf.CLUSTER_CONF))
+        lab.nodes[0].write("/tmp/next.conf", re.sub('(?<=<qdevice host=")[^"]*', host, conf))
+        done = lab.nodes[0].run("ccs_tool", "update", "/tmp/next.conf", timeout=120)
+        members = json.loads(lab.nodes[1].run("cman_tool", "nodes", "--json", check=True).out)
+        assert done.code == 0 and not done.err and [m["qnetd_votes"] for m in members] == [1, 1], done
+
+
 def test_the_last_node_goes_on_without_the_arbiter(lab):
     n1, n2 = lab.nodes
     for arbiter in lab.arbiters.values():

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Only this layer and the console see these headers.
 ADMIN_ROOMS = collect problems check report review alerts units tools ccs_tool
-ADMIN_CPPFLAGS = $(AM_CPPFLAGS) $(ADMIN_ROOMS:%=-I$(srcdir)/admin/%)
+ADMIN_CPPFLAGS = $(AM_CPPFLAGS) $(ADMIN_ROOMS:%=-I$(srcdir)/admin/%) -I$(srcdir)/agents/resource
 ADMIN_LIBS = libadmin.la libccsmodel.la libccstext.la \
 	libclustat.la libcmanverbs.la libccsdvalidate.la libccsdcore.la libcmantake.la libcmand.la \
 	libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS) $(ZLIB_LIBS)
@@ -25,7 +25,7 @@ libadmin_la_SOURCES += \
 	admin/check/cman_check_install.h admin/check/cman_check_install.c admin/check/cman_check_names.c \
 	admin/check/cman_check_peers.c admin/check/cman_check_ports.c admin/check/cman_check_setup.c \
 	admin/check/cman_check_selinux.h admin/check/cman_check_selinux.c \
-	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c
+	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c agents/resource/boot_units.c
 libadmin_la_SOURCES += \
 	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \
 	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c

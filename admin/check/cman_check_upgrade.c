@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "boot_units.h"
 #include "clu_path.h"
 #include "clu_running.h"
 #include "clu_store.h"
@@ -258,6 +259,26 @@ static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdi
 	}
 }
 
+/*
+ * hawser-generator guards only the nodes that have this release. Their fstab cannot be read from here, but the nodes of a
+ * cluster are set up alike. A unit with RequiresMountsFor=, such as Debian's PostgreSQL, mounts a disk in spite of noauto.
+ */
+static void check_fstab(struct cman_findings *ret)
+{
+	struct boot_units units;
+	int r = boot_units_read(&units);
+
+	if (r < 0)
+		cman_check_add(ret, "boot", CMAN_UNSURE, NULL, "/etc/fstab was not compared with the services: %s", strerror(-r));
+	else if (*units.in_fstab)
+		cman_check_add(ret, "boot", CMAN_FAULT,
+			"before any node restarts, take the disks of all services out of /etc/fstab on each node; Hawser needs no such line",
+			"/etc/fstab has a service's disk for %s. A node that boots with an earlier release mounts it for any enabled "
+			"unit that needs it, even with noauto and while another node uses it.",
+			units.in_fstab);
+	free(units.list);
+}
+
 static void add_change(const struct cman_change *c, struct cman_findings *ret)
 {
 	static const char *const effects[] = {
@@ -342,6 +363,8 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_conf(conf, &of_changes, &found);
 		cman_check_agents(conf, &found);
 		check_behaviour(conf, of_changes, &found);
+		if (pending)
+			check_fstab(&found);
 		if (r == 0) {
 			check_corosync(info, conf, &found);
 			check_quorum(info, &found);

@@ -205,10 +205,15 @@ static void add_fstab_lines(struct boot_units *units, const char *device, const 
 {
 	FILE *f = setmntent("/etc/fstab", "re");
 
-	for (const struct mntent *e; f && (e = getmntent(f));)
-		if (!strcmp(e->mnt_fsname, device) || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
+	for (const struct mntent *e; f && (e = getmntent(f));) {
+		const bool has_disk = !strcmp(e->mnt_fsname, device);
+
+		if ((has_disk || !strcmp(e->mnt_dir, folder)) && !*units->in_fstab)
+			snprintf(units->in_fstab, sizeof(units->in_fstab), "%.255s", e->mnt_dir);
+		if (has_disk || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
 			mount_path_below(e->mnt_dir, folder))
 			(void)add_mount(units, e->mnt_dir, folder);
+	}
 	if (f)
 		endmntent(f);
 }

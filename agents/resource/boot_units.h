@@ -17,6 +17,7 @@ struct boot_unit {
 struct boot_units {
 	struct boot_unit *list;
 	size_t n;
+	char in_fstab[BOOT_NAME_MAX]; /* the first mount point for which fstab has a service's disk; "": none */
 	int error;
 };
 

@@ -9,7 +9,7 @@ pytestmark = [pytest.mark.needs("rgmanager", "lvsd", "lib/systemd/system/hawser.
               pytest.mark.skipif(not lab_release.is_in_history(lab_release.RELEASES[-1]),
                                  reason="the git history lacks the last release")]
 
-STORY = """cluster nodes=2 released=1 spread=1
+STORY = """cluster nodes=2 released=1 spread=1 fstab=1
 round
   then upgrade n2
 round
@@ -27,6 +27,7 @@ def test_node_by_node_while_clients_write():
     ending = life_search.replay(story, settings)
     told = "\n".join(lines)
     assert not ending.failure and ending.story == story, told
+    assert "n1# truncate -s 0 /etc/fstab" in told[:told.index("n2# clusvcadm --drain")], told
     assert "is down" not in told and "skipped" not in told, told
     assert [line.split(None, 1)[1] for line in lines if "runs the new release" in line] == [
         "SEEN: n2 runs the new release", "SEEN: n1 runs the new release"], told

@@ -174,6 +174,7 @@ static const struct part {
 	{ "quorum", .read = read_quorum },
 	{ "members", .read = read_members },
 	{ "qdisk", .get = status_qdisk, .for_root = true, .daemon = "ccsd", .is_needed = lacks_votes },
+	{ "qdisk_outdated", .get = status_qdisk_outdated, .daemon = "qdiskd" },
 	{ "cluster", .read = read_cluster },
 	{ "unsent", .get = status_unsent, .daemon = "ccsd" },
 	{ "fence", .read = read_fence },

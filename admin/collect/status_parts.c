@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "ccsd.pb-c.h"
 #include "clu_capture.h"
@@ -143,6 +144,14 @@ json_t *status_qdisk(void)
 	static const char *const query[] = { "ccs_tool", "query", "/cluster/quorumd/@*", NULL };
 
 	return json_pack("{s:b}", "configured", !run_tool(query, NULL, NULL));
+}
+
+json_t *status_qdisk_outdated(void)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/qdiskd.outdated", clu_path(CLU_PATH_RUN));
+	return json_boolean(!access(path, F_OK));
 }
 
 /* A ccsd that does not answer is a problem of its own. */

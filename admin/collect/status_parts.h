@@ -13,6 +13,7 @@ json_t *status_daemons(void);
 int status_links(json_t **ret); /* 0, or an error of cman_call() */
 json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
+json_t *status_qdisk_outdated(void); /* whether qdiskd has kept settings that cluster.conf no longer has */
 /* gnbd_import --json, and those of cluster.conf that this node lacks (state "missing") or serves ("local"). NULL: failed. */
 json_t *status_imports(void);
 /*

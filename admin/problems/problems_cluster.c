@@ -33,6 +33,15 @@ static void outdated_console(struct problems *p, const char *node, const json_t 
 	}
 }
 
+static void outdated_qdiskd(struct problems *p, const char *node)
+{
+	json_t *f = problem_add(p, PROBLEM_WARNING, "qdisk-outdated", ABOUT("node", node),
+		"qdiskd on %s runs with former settings", node);
+
+	problem_cause(f, "the disk or the times in <quorumd> have changed, and a node that restarts alone would differ from the others");
+	problem_remedy(f, "stop hawser.target on all nodes and start it again, or undo the change: ccs_tool rollback");
+}
+
 /* It stands alone: the remedies of all other problems would start Hawser beside Pacemaker. */
 void problems_of_pacemaker(struct problems *p)
 {
@@ -53,6 +62,8 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 		if (text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, true);
 	outdated_console(p, node, GET(view, "console_files"));
+	if (is_set(view, "qdisk_outdated"))
+		outdated_qdiskd(p, node);
 	problems_of_exports(p, node, view);
 	EACH(space, GET(GET(view, "locks"), "spaces")) {
 		const json_t *wait;

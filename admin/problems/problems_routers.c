@@ -93,6 +93,12 @@ void problems_of_routers(struct problems *p, const char *node, const json_t *vie
 			problem_remedy(f, "correct the file on %s, then reload the router", node);
 			clu_finding_action(f, CLU_DO_EDIT_ROUTER, name);
 		}
+		if (is_set(router, "file_changed")) {
+			f = problem_add(p, PROBLEM_WARNING, "router-outdated", ABOUT("router", name),
+				"The router %s runs with a former configuration", name);
+			problem_cause(f, "%s has changed since it was read, and takes effect at the next start", text_of(router, "file"));
+			problem_remedy(f, "on %s: lvsd --reload --name %s", node, name);
+		}
 		EACH(v, GET(router, "virtuals"))
 			virtual_server(p, name, v);
 	}

@@ -37,6 +37,7 @@ enum qdisk_ask {
 	QDISK_ASK_WATCHDOG,	/* struct qdisk_feed: the machine is well, so long; without a device: none is to be fed any more */
 	QDISK_ASK_PRINT,	/* a text for standard output */
 	QDISK_ASK_SCHEDULE,	/* struct qdisk_schedule: how this process is to be scheduled */
+	QDISK_ASK_OUTDATED,	/* id 1: cluster.conf has settings that need a restart; 0: no longer */
 };
 
 /* CLU_EV_DEVICE: u.device.what; result is 0 or negative errno, then data is a reason as text. */

@@ -82,6 +82,7 @@ static void take_again(struct qdisk *q, struct qdisk_conf *n, struct clu_out *ou
 {
 	bool same = same_heuristics(&q->cfg, n);
 
+	clu_out_device(out, QDISK_ASK_OUTDATED, is_restart_needed(q, n), NULL, 0);
 	if (is_restart_needed(q, n))
 		qdisk_note(q, out, CLU_WARNING, "qdisk.config", q->name, "", "kept", "quorumd: the disk and its times stay as they were "
 			"until the cluster is started anew: leave on all nodes, then join");

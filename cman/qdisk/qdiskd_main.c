@@ -4,15 +4,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "clu_log.h"
+#include "clu_path.h"
 #include "qdisk_conf.h"
 #include "qdiskd_device.h"
 
@@ -42,6 +45,17 @@ static void schedule(struct device *d, const struct qdisk_schedule *s)
 			"late", strerror(-r));
 }
 
+/* The list of problems looks for this file. */
+static void mark_outdated(bool outdated)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/qdiskd.outdated", clu_path(CLU_PATH_RUN));
+	if (outdated ? mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST : unlink(path) < 0 && errno != ENOENT)
+		clu_log(CLU_WARNING, "%s cannot be %s (%s), so clustat may be wrong about the settings of qdiskd", path,
+			outdated ? "made" : "removed", strerror(errno));
+}
+
 /* ---- what the shell calls ---- */
 
 static void device_close(void *device)
@@ -66,6 +80,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 	/* Memory that is swapped out may wait for the very disk that has failed. */
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		clu_log(CLU_WARNING, "its memory cannot be locked (%s): it may be swapped out", strerror(errno));
+	mark_outdated(false);
 	d->disk = qdiskd_disk_new(s, loop);
 	d->votes = qdiskd_votes_new(s, loop);
 	d->watchdog = qdiskd_watchdog_new(loop);
@@ -105,6 +120,9 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		break;
 	case QDISK_ASK_SCHEDULE:
 		schedule(d, data);
+		break;
+	case QDISK_ASK_OUTDATED:
+		mark_outdated(id);
 		break;
 	}
 }

@@ -198,6 +198,7 @@ void sim_qdisk_act(struct sim_world *w, unsigned node, const struct clu_action *
 	case QDISK_ASK_WATCHDOG:
 	case QDISK_ASK_PRINT:
 	case QDISK_ASK_SCHEDULE:
+	case QDISK_ASK_OUTDATED:
 		break;
 	}
 }

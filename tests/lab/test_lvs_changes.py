@@ -62,8 +62,11 @@ def test_reload_touches_only_what_changed(world):
 def test_faulty_reload_is_refused_and_nothing_changes(world):
     world.start(conf(virtual({1: 1, 2: 1})))
     rules = world.rules()
+    assert "file_changed" not in world.status()
     world.write("virtual web {\n  nonsense = 1\n")
+    assert world.status()["file_changed"]
     refused = world.lvsd("--reload", check=False)
+    assert "file_changed" not in world.status()
     assert refused.returncode == 1 and 'lvs.cf:2: unknown command: "nonsense"' in refused.stderr
     assert 'lvs.cf:2: unknown command: "nonsense"' in world.status()["reload_error"]
     assert world.ask(2) == {"web1": 1, "web2": 1}

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "clu_buf.h"
 
@@ -37,6 +38,9 @@ struct lvsd_opts {
  */
 struct lvs_conf;
 int lvsd_load(const struct lvsd_opts *o, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns);
+
+/* Of the file's content. One that cannot be read counts as empty. */
+uint64_t lvsd_file_digest(const char *file);
 
 /* Looks up the host names, for at most LVSD_TEST_NAMES_MS; a warning for each that has no address. */
 #define LVSD_TEST_NAMES_MS 2000

@@ -352,8 +352,10 @@ int lvsd_set_up(struct lvsd *l, struct clu_buf *why)
 {
 	struct clu_buf warns = CLU_BUF_INIT;
 	struct lvs_conf *conf = NULL;
-	int r = lvsd_load(l->opts, &conf, why, &warns), adopted = 0;
+	int r, adopted = 0;
 
+	l->digest = lvsd_file_digest(l->opts->conf_file);
+	r = lvsd_load(l->opts, &conf, why, &warns);
 	if (!l->in_standby)
 		lvsd_log_lines(CLU_WARNING, clu_buf_text(&warns));
 	clu_buf_free(&warns);

@@ -55,6 +55,7 @@ struct lvsd {
 	struct lvsd_timer next_timer;
 	char *reload_error; /* of the last reload, NULL = it was fine */
 	struct clu_buf reload_warnings;
+	uint64_t digest; /* of the file, when it was last read */
 
 	/* lvsd_watch.c */
 	struct lvsd_timer audit_timer, link_timer;

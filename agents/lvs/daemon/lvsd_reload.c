@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "lvs_clock.h"
+#include "lvs_parse.h"
 #include "lvs_sysctl.h"
 
 #define NAMES_MS 2000 /* so long a reload waits for the addresses of its host names; then it takes effect without them */
@@ -170,6 +172,18 @@ void lvsd_on_names(void *ctx)
 	clu_buf_free(&why);
 }
 
+uint64_t lvsd_file_digest(const char *file)
+{
+	struct clu_buf text = CLU_BUF_INIT, errs = CLU_BUF_INIT;
+	uint64_t digest;
+
+	(void)lvs_conf_read_file(file, &text, &errs);
+	digest = clu_fnv64(CLU_FNV64_BASIS, text.data, text.len);
+	clu_buf_free(&text);
+	clu_buf_free(&errs);
+	return digest;
+}
+
 void lvsd_reload(struct lvsd *l)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -179,6 +193,7 @@ void lvsd_reload(struct lvsd *l)
 	if (l->next)
 		commit_next(l);
 	clu_buf_free(&l->reload_warnings);
+	l->digest = lvsd_file_digest(l->opts->conf_file);
 	r = lvsd_load(l->opts, &l->next, &errs, &l->reload_warnings);
 	lvsd_log_lines(CLU_WARNING, clu_buf_text(&l->reload_warnings));
 	if (r >= 0 && (r = lvsd_lookup_want(l->lookup, l->next)) < 0)

@@ -208,6 +208,8 @@ void lvsd_status_print(FILE *f, const json_t *status)
 		(long long)num(status, "serial_no"));
 	if (json_object_get(status, "reload_error"))
 		fprintf(f, "last re-reading failed, the earlier configuration goes on:\n%s\n", str(status, "reload_error"));
+	if (json_object_get(status, "file_changed"))
+		fputs("the file has changed since it was read: lvsd --reload applies it\n", f);
 	if (json_is_false(json_object_get(json_object_get(status, "fitness"), "ok")))
 		fprintf(f, "this node is unfit: %s\n", str(json_object_get(status, "fitness"), "why"));
 	if (json_object_get(status, "firewall"))

@@ -96,6 +96,8 @@ static void each_state_has_its_problems(void **state)
 		{ "{'imports':[{'name':'a','connected':true},{'name':'b','state':'fenced'}]}", "The import b does not work on n1" },
 		{ "{'imports':[{'name':'a','connected':true,'outdated':true}]}", "The import a on n1 does not match cluster.conf" },
 		{ "{'console_files':['a','b']}", "The console of n1 runs with former settings or keys" },
+		{ "{'qdisk_outdated':true}", "qdiskd on n1 runs with former settings" },
+		{ "{'routers':[{'name':'a','file_changed':true}]}", "The router a runs with a former configuration" },
 		{ "{'disks':{'clashes':[{'name':'b','other':'a'}]}}", "The iSCSI disks a and b have the same id" },
 		{ DISK("'imported':true", "'exports':[{'name':'a','gone':true}]"), "The export a of n2 fails requests" },
 		{ DISK("'imported':true", "'error':'refused'"), "n2 does not export a, which other nodes import" },

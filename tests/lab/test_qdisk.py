@@ -151,13 +151,13 @@ def test_device_is_shown(cluster, disk):
     wait_for(lambda: "timeout 1000 (corosync 1000)" in cluster.lab.nodes[0].run("cat", dump).out, "qdiskd's dump")
 
 
-def test_times_that_need_a_restart_are_a_problem(cluster, disk):
+def test_forced_times_that_need_a_restart_are_a_problem(cluster, disk):
     settle(cluster, disk)
     node = cluster.lab.nodes[0]
     for outdated in True, False:
         text = lab_conf.raise_version(node.read(lab_conf.CLUSTER_CONF)).replace(' tko_up="7"', "")
         node.write("/tmp/next.conf", text.replace("<quorumd", '<quorumd tko_up="7"') if outdated else text)
-        node.run("ccs_tool", "update", "/tmp/next.conf", check=True, timeout=60)
+        node.run("ccs_tool", "update", "--force", "/tmp/next.conf", check=True, timeout=60)
         wait_for(lambda want=outdated: ("runs with former settings" in node.run("clustat", "--problems").out) == want,
                  "the list of problems")
 

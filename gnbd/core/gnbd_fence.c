@@ -127,7 +127,7 @@ static void suspend(struct gnbd *g, const char *node, struct clu_out *out)
 	clu_out_note(out, CLU_NOTICE, "gnbd.fence", node, "", "suspended", "it has not joined the fence domain yet", NULL);
 }
 
-struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim, struct clu_out *out)
+static struct gnbd_fence *add_since(struct gnbd *g, const char *node, bool victim, uint64_t since_us, struct clu_out *out)
 {
 	const char *why = victim ? "fenced calls it a victim" : "another node asked for it";
 	struct gnbd_fence *f = find_or_add(g, node);
@@ -141,7 +141,7 @@ struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim,
 	}
 	if (f->suspended) {
 		/* Imports tell two fences apart by this time, whatever the clock does. */
-		f->since_us = gnbd_history_last(g, node) < g->now_us ? g->now_us : gnbd_history_last(g, node) + 1;
+		f->since_us = gnbd_history_last(g, node) < since_us ? since_us : gnbd_history_last(g, node) + 1;
 		if (gnbd_history_add(g, node, f->since_us) < 0) {
 			suspend(g, node, out);
 			return NULL;
@@ -159,6 +159,11 @@ struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim,
 	f->store_id = 0;
 	changed(g);
 	return f;
+}
+
+struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim, struct clu_out *out)
+{
+	return add_since(g, node, victim, g->now_us, out);
 }
 
 void gnbd_fence_start(struct gnbd *g, struct clu_out *out)
@@ -308,6 +313,12 @@ static bool newly_fenced(struct gnbd *g, const Hawser__FencedNews *n, const Haws
 	return (done->standing && !o->member) || (same_state && f && f->suspended);
 }
 
+/* This server may hear of a fencing long afterwards. An import that the node has made at another server since then is sound. */
+static uint64_t time_of(const struct gnbd *g, const Hawser__FencedDone *done)
+{
+	return done->wall_us && done->wall_us < g->now_us ? done->wall_us : g->now_us;
+}
+
 void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *out)
 {
 	Hawser__FencedNews *n = hawser__fenced_news__unpack(NULL, p->len, p->data);
@@ -321,8 +332,10 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		const Hawser__FencedNode *o = n->nodes[i];
 		struct gnbd_fence *f;
 
-		if (newly_fenced(g, n, o) || (o->victim && victims_count(n) && !may_still_join(clu_lost_victim(n, o->nodeid))))
+		if (o->victim && victims_count(n) && !may_still_join(clu_lost_victim(n, o->nodeid)))
 			(void)gnbd_fence_add(g, o->name, true, out);
+		else if (newly_fenced(g, n, o))
+			(void)add_since(g, o->name, true, time_of(g, clu_lost_last(n, o->nodeid)), out);
 		else if (o->victim && (victims_count(n) || has_proven_victim(n)))
 			suspend(g, o->name, out);
 		f = gnbd_fence_find(g, o->name);

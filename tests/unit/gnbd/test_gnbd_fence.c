@@ -219,6 +219,23 @@ static void test_late_join_is_no_fence(void **state)
 	end(&w);
 }
 
+static void test_fence_dates_from_the_fencing_and_not_from_the_news(void **state)
+{
+	Hawser__GnbdLogin l;
+	struct world w;
+
+	begin(&w, NULL, false);
+	fencing_ends("agent", true);
+	last_done.wall_us = 400;
+	news(&w, false, false, true);
+	last_done.wall_us = 0;
+	assert_non_null(asked(&w, GNBD_ASK_CUT));
+	news(&w, true, false, true);
+	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+	assert_true(!l.fenced && l.fenced_us == 400);
+	end(&w);
+}
+
 static void test_missing_node_is_fenced(void **state)
 {
 	enum { AGENT,
@@ -428,6 +445,7 @@ int main(void)
 		cmocka_unit_test(test_new_start_of_the_machine),
 		cmocka_unit_test(test_list_outlives_the_daemon),
 		cmocka_unit_test(test_late_join_is_no_fence),
+		cmocka_unit_test(test_fence_dates_from_the_fencing_and_not_from_the_news),
 		cmocka_unit_test(test_missing_node_is_fenced),
 		cmocka_unit_test(test_fencing_without_a_victim_cuts_off_once),
 		cmocka_unit_test(test_lifted_fence_is_remembered),

@@ -9,13 +9,14 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 
 #include "clu_capture.h"
 #include "clu_client.h"
 #include "clu_clock.h"
 #include "clu_running.h"
+#include "clu_spawn.h"
 #include "unit_systemd.h"
 
 #define TIMEOUT "/usr/bin/timeout" /* LVM's tools use the alarm, on which the deadline of clu_capture() rests */
@@ -42,14 +43,20 @@ static const char *const *with_deadline(unsigned deadline_s, const char *const *
 	return words;
 }
 
+int unit_exit_code(const char *const *argv, bool quiet)
+{
+	const int out = quiet ? CLU_SPAWN_NULL : CLU_SPAWN_INHERIT;
+	pid_t pid;
+	int status, r = clu_spawn(argv[0], (char *const *)argv, environ, (const int[]){ CLU_SPAWN_INHERIT, out, out }, 0, &pid);
+
+	if (r)
+		printf("%s cannot be run: %s\n", argv[0], strerror(-r));
+	return !r && TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
 bool unit_run(unsigned deadline_s, const char *const *argv)
 {
-	pid_t pid;
-	int status, error = posix_spawn(&pid, TIMEOUT, NULL, NULL, (char *const *)with_deadline(deadline_s, argv), environ);
-
-	if (error)
-		printf("%s cannot be run: %s\n", argv[0], strerror(error));
-	return !error && TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid && !status;
+	return !unit_exit_code(with_deadline(deadline_s, argv), false);
 }
 
 bool unit_exec(const char *const *argv)
@@ -131,6 +138,17 @@ pid_t unit_daemon_pid(const char *daemon)
 	if (!strcmp(daemon, "corosync"))
 		return corosync_pid();
 	return clu_running(daemon) ? (pid_t)strtol(unit_read(unit_run_path("%s.pid", daemon)), NULL, 10) : 0;
+}
+
+void unit_await_end(const char *daemon)
+{
+	const int fd = open(unit_run_path("%s.pid", daemon), O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	if (TEMP_FAILURE_RETRY(flock(fd, LOCK_SH)))
+		printf("the end of %s cannot be awaited: %s\n", daemon, strerror(errno));
+	close(fd);
 }
 
 void unit_signal(pid_t pid, int signal)

@@ -18,6 +18,8 @@ void unit_host_init(void);
 
 /* Runs a program of the system's or Hawser's folders, with our standard output. true: it has ended with 0. */
 bool unit_run(unsigned deadline_s, const char *const *argv);
+/* The same without a deadline, for the program at that path. Its exit code, or -1. quiet: it prints nothing. */
+int unit_exit_code(const char *const *argv, bool quiet);
 bool unit_exec(const char *const *argv); /* in place of this process; returns only false */
 /* Its output without the last newline, also after a failure; valid until the next call. ret_ok may be NULL. */
 char *unit_output(unsigned deadline_s, const char *const *argv, bool *ret_ok);
@@ -25,6 +27,7 @@ char *unit_output(unsigned deadline_s, const char *const *argv, bool *ret_ok);
 char *unit_folder(const char *path);
 
 pid_t unit_daemon_pid(const char *daemon); /* 0: it does not run. A corosync counts only if cman_tool has started it. */
+void unit_await_end(const char *daemon); /* returns when nobody holds the lock of its pid file */
 void unit_signal(pid_t pid, int signal);
 /* Sends the signal to each process in the cgroup and below it. false: there is none. */
 bool unit_signal_cgroup(const char *path, int signal);

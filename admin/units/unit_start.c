@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <signal.h>
 
 #include "admin_json.h"
 #include "clu_path.h"
@@ -14,6 +15,12 @@
 #define LOCK_SPACE_S 120
 #define GROUPS_S 30
 #define PEER_POLL_MS 300
+#define COROSYNC_END_MS 1000
+
+/* Exit codes. */
+#define CMAND_RUNS_ALREADY 4
+#define UNFENCE_NOT_NEEDED 2
+#define JOIN_AWAITS_STORAGE 3 /* a storage server may still have earlier writes of this node */
 
 /*
  * The package corosync starts one of its own, which knows no other node. Where Pacemaker uses it, a person has to decide.
@@ -52,6 +59,47 @@ bool unit_have_all_started(void)
 			return false;
 		}
 	return true;
+}
+
+bool unit_reload_cmand(void)
+{
+	const int code = unit_exit_code(WORDS(HAWSER_SBIN_DIR "/cmand"), unit_daemon_pid("cmand") != 0);
+
+	if (code == CMAND_RUNS_ALREADY)
+		unit_signal(unit_daemon_pid("cmand"), SIGHUP);
+	return !code || code == CMAND_RUNS_ALREADY;
+}
+
+/* systemd repeats this step, so a reload that fails is tried again. */
+bool unit_keep_cmand(void)
+{
+	unit_await_end("cmand");
+	/* cmand also ends with corosync. The pause lets systemd notice that first. */
+	unit_sleep(COROSYNC_END_MS);
+	(void)SYSTEMCTL("reload", "cman.service");
+	return true;
+}
+
+bool unit_has_quorum_disk(void)
+{
+	return unit_run(UNIT_ASK_S, WORDS("ccs_tool", "query", "/cluster/quorumd/@*"));
+}
+
+bool unit_unfence(const char *wait_s)
+{
+	const int code = unit_exit_code(WORDS(HAWSER_SBIN_DIR "/fence_node", "-U", "-w", wait_s), false);
+
+	return !code || code == UNFENCE_NOT_NEEDED;
+}
+
+bool unit_join_fence_domain(const char *quorum_s, const char *wait_s)
+{
+	int code;
+
+	do
+		code = unit_exit_code(WORDS(HAWSER_SBIN_DIR "/fence_tool", "join", "-q", quorum_s, "-w", wait_s), false);
+	while (code == JOIN_AWAITS_STORAGE);
+	return !code;
 }
 
 static bool is_alone_in_pair(void)

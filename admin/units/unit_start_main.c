@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* hawser-unit-start idle_corosync | pid_file | result | peer SECONDS | clients UNIT... | dlm | lvmlockd | lock_spaces */
+/* hawser-unit-start STEP [ARGUMENT]...: the steps of unit_start.c. */
 #include "config.h"
 
 #include "unit_steps.h"
@@ -8,7 +8,18 @@ int main(int argc, char **argv)
 {
 	unsigned seconds;
 
+	/* These three keep the unit's PATH, because their children run programs of the site. */
+	if (argc == 2 && !strcmp(argv[1], "reload_cmand"))
+		return !unit_reload_cmand();
+	if (argc == 3 && !strcmp(argv[1], "unfence"))
+		return !unit_unfence(argv[2]);
+	if (argc == 4 && !strcmp(argv[1], "fence_domain"))
+		return !unit_join_fence_domain(argv[2], argv[3]);
 	unit_host_init();
+	if (argc == 2 && !strcmp(argv[1], "keep_cmand"))
+		return !unit_keep_cmand();
+	if (argc == 2 && !strcmp(argv[1], "quorum_disk"))
+		return !unit_has_quorum_disk();
 	if (argc == 2 && !strcmp(argv[1], "idle_corosync"))
 		return !unit_stop_idle_corosync();
 	if (argc == 2 && !strcmp(argv[1], "pid_file"))

@@ -9,6 +9,11 @@
 bool unit_stop_idle_corosync(void); /* ExecStartPre of cman.service */
 bool unit_restore_pid_file(void); /* ExecStartPre and ExecStartPost of cman.service */
 bool unit_have_all_started(void); /* hawser-start.service */
+bool unit_reload_cmand(void); /* ExecReload of cman.service */
+bool unit_keep_cmand(void); /* hawser-keep-cmand.service */
+bool unit_has_quorum_disk(void); /* ExecCondition of qdiskd.service */
+bool unit_unfence(const char *wait_s); /* ExecStartPost of fenced.service */
+bool unit_join_fence_domain(const char *quorum_s, const char *wait_s); /* ExecStartPost of fenced.service */
 bool unit_await_peer(unsigned seconds); /* ExecStartPost of fenced.service */
 bool unit_start_clients(const char *const *units); /* ExecStartPost of our unit that they need */
 bool unit_admit_dlm(void); /* ExecStartPre of dlm.service */

@@ -255,13 +255,12 @@ def programs():
 ENTRY_POINTS = {
     ("ccsd/lib/ccs_outcome.c", "hawser-rehearse"),  # ccsd's request "diff"
     ("fenced/tools/fence_tool_drain.c", "clusvcadm"),  # fence_tool drill
-    ("dlm/tools/dlm_grow_tool.c", "gnbd_export"),  # dlm_tool grow
     ("gnbd/tools/import_follow.c", "hawser-unit-start"),  # gnbd_import --follow
 }
 # Agents and hooks plug into the daemon that runs them, and use the public commands, as those of a site do.
 PLUG_INS = {
     ("rgmanager/daemon/rgmanager_main.c", "hawser-preflight"), ("rgmanager/daemon/rg_standby.c", "lvsd"),
-    ("cman/corosync/cman_doc.c", "fence_tool"), ("cman/qdisk/checkquorum.in", "cman_tool"),
+    ("cman/corosync/cman_doc.c", "fence_tool"),
     ("agents/resource/hawser/lvm.in", "cman_tool"), ("agents/resource/drbd-fence-peer.in", "clusvcadm"),
 }
 
@@ -272,6 +271,16 @@ def test_a_floor_runs_only_programs_below():
     upward = {(path, name) for path in files(".c", ".h", ".in") for name in named.findall(text(path))
               if name in homes and floor(homes[name]) > floor(path)}
     assert homes["clustat"] == "admin" and upward == ENTRY_POINTS | PLUG_INS
+
+
+def test_no_unit_runs_a_shell():
+    """A step that decides something belongs to admin/units."""
+    steps = [(path, line) for path in files(".in", ".conf", ".service", ".target") if not path.startswith("tests/")
+             for line in re.findall(r"^Exec\w+=.*", text(path).replace("\\\n", ""), re.M)]
+    scripts = {os.path.basename(path)[:-3] for path in files(".in") if text(path).startswith("#!")}
+    shell = re.compile(r"(ba|da)?sh|python3?|perl|awk|.*\.sh")
+    words = [(path, os.path.basename(word)) for path, line in steps for word in re.split(r"[\s=+!]-?", line)]
+    assert len(steps) > 30 and not [(path, word) for path, word in words if shell.fullmatch(word) or word in scripts]
 
 
 def test_nobody_searches_the_sentences_of_a_finding():

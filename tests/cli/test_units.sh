@@ -45,8 +45,8 @@ for u in cman fenced dlmd rgmanager; do
 done
 grep -q '^Requires=.*ccsd' conf/systemd/*.service && bad "a crash of ccsd takes others with it"
 # The tool's own code for "not there" is 255, which systemd takes for a failure of the unit.
-sed -n "s/^ExecCondition=.*'\(.*\)'$/\1/p" conf/systemd/qdiskd.service | sed 's/^[^ ]*/(exit 255) #/; s/#.*||/||/' >"$tmp/condition"
-[ -s "$tmp/condition" ] && sh "$tmp/condition"
+step=$(value qdiskd.service ExecCondition)
+HAWSER_RUN_DIR=$tmp ./hawser-unit-start "${step##*/hawser-unit-start }" >/dev/null 2>&1
 [ $? = 1 ] || bad "qdiskd.service fails on a node without a quorum disk"
 # Their children are fence agents and an administrator's programs, which may load what their device needs.
 for u in fenced qdiskd rgmanager; do

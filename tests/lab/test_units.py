@@ -45,7 +45,7 @@ def test_units_bring_a_cluster_up_and_a_node_down(cluster):
     assert "qdiskd: condition not met" in said[0] and "cmannotifyd: condition not met" in said[0]
     assert "cmannotifyd: READY=1" in said[1]
     for out in said:
-        assert "fenced: READY=1" in out and re.search("fence_tool join -q 60 -w 60;.*: exit 0", out)
+        assert "fenced: READY=1" in out and re.search("fence_domain 60 60: exit 0", out)
         assert "rgmanager: READY=1" in out
     cluster.wait_members()
     owner = cluster.lab.node(cluster.wait_service(W).owner)

@@ -55,7 +55,7 @@ class Unit:
         """All commands of a key; False at the first that fails, unless it begins with "-"."""
         env = dict(self.environment(), **more)
         for command in self.get(key):
-            if "hawser-unit-start" in command:  # it only talks to systemd
+            if re.search("hawser-unit-start (?!unfence|fence_domain|quorum_disk)", command):  # it only talks to systemd
                 continue
             argv = list(self.words(command.lstrip("-+"), env))
             done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True,

@@ -17,6 +17,7 @@
 static char folder[32];
 static struct {
 	const char *const *answers; /* part of a command, its output, ... */
+	const char *codes; /* of the next programs, a digit each */
 	struct clu_buf done, said;
 	Hawser__DlmSpaceInfo space, *spaces[1];
 	Hawser__DlmAnswer dlmd;
@@ -50,6 +51,20 @@ bool unit_run(unsigned deadline_s, const char *const *argv)
 {
 	join(argv, &m.done);
 	return true;
+}
+
+int unit_exit_code(const char *const *argv, bool quiet)
+{
+	clu_buf_str(&m.done, strrchr(*argv, '/') + 1);
+	clu_buf_str(&m.done, argv[1] ? " " : ";");
+	join(argv + 1, &m.done);
+	assert_true(*m.codes);
+	return *m.codes++ - '0';
+}
+
+void unit_await_end(const char *daemon)
+{
+	clu_buf_printf(&m.done, "end of %s;", daemon);
 }
 
 bool unit_exec(const char *const *argv)
@@ -216,6 +231,38 @@ static void a_failed_daemon_fails_the_start(void **state)
 	assert_false(unit_have_all_started());
 }
 
+static void only_a_failed_unfencing_fails_the_start(void **state)
+{
+	begin(NULL);
+	m.codes = "021";
+	assert_true(unit_unfence("-1"));
+	assert_string_equal(m.done.data, "fence_node -U -w -1;");
+	assert_true(unit_unfence("-1"));
+	assert_false(unit_unfence("-1"));
+}
+
+static void the_join_is_repeated_only_for_a_storage_server(void **state)
+{
+	begin(NULL);
+	m.codes = "303312";
+	assert_true(unit_join_fence_domain("45", "20"));
+	assert_string_equal(m.done.data, "fence_tool join -q 45 -w 20;fence_tool join -q 45 -w 20;");
+	assert_false(unit_join_fence_domain("45", "20"));
+	assert_string_equal(m.codes, "2");
+	assert_false(unit_join_fence_domain("45", "20"));
+}
+
+static void a_reload_starts_cmand_or_signals_it(void **state)
+{
+	begin(NULL);
+	m.codes = "014";
+	assert_true(unit_reload_cmand());
+	assert_false(unit_reload_cmand());
+	assert_int_equal(m.signals, 0);
+	assert_true(unit_reload_cmand());
+	assert_int_equal(m.signals, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -228,6 +275,9 @@ int main(void)
 		cmocka_unit_test_teardown(lvmlockd_takes_the_lock_manager_that_is_in_use, end),
 		cmocka_unit_test_teardown(the_corosync_of_the_package_is_stopped_only_if_it_runs_without_pacemaker, end),
 		cmocka_unit_test_teardown(a_failed_daemon_fails_the_start, end),
+		cmocka_unit_test_teardown(only_a_failed_unfencing_fails_the_start, end),
+		cmocka_unit_test_teardown(the_join_is_repeated_only_for_a_storage_server, end),
+		cmocka_unit_test_teardown(a_reload_starts_cmand_or_signals_it, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -157,7 +157,7 @@ test_fence_node_tell_LDADD = libclucore.la libproto.la $(CMOCKA_LIBS)
 # COMPAT: the soname of the historical library.
 lib_LTLIBRARIES += libfence.la
 include_HEADERS += fenced/lib/libfence.h
-libfence_la_SOURCES = fenced/lib/libfence.h fenced/lib/libfence.c
+libfence_la_SOURCES = fenced/lib/libfence.h fenced/lib/libfence.c fenced/lib/fence_record.h
 libfence_la_LDFLAGS = $(AM_LDFLAGS) -version-info 4:0:0
 dist_man_MANS += man/libfence.3
 TESTS += tests/cli/test_libraries.sh tests/cli/test_fence_unfence.sh

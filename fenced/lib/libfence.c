@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,84 +17,64 @@
 #include <unistd.h>
 
 #include "clu_spawn.h"
+#include "fence_record.h"
 
 extern char **environ;
-
-/* fence_node's words for a device's result; the place is the FE_ number. */
-static const char *const results[] = {
-	"",
-	"success",
-	"error from agent",
-	"error from fork",
-	"error from ccs",
-	"error no method",
-	"error no device",
-	"error config agent",
-	"error config args",
-	"error config method",
-	"error config device",
-	"error method number",
-	"status on",
-	"status off",
-	"status error",
-};
 
 struct reader {
 	struct fence_log *log;
 	int size, count;
-	char verdict[32]; /* of the last line: "success", "failed", "undefined" */
+	int code; /* of the result; -1: there was none */
+	bool all_off;
 };
 
-static int result_number(const char *text)
+static void take(struct reader *r, const struct fence_record *record)
 {
-	for (unsigned i = 1; i < sizeof(results) / sizeof(results[0]); i++) {
-		if (!strcmp(text, results[i]))
-			return (int)i;
+	struct fence_log *entry = r->log && r->count < r->size ? &r->log[r->count] : NULL;
+
+	if (record->kind == FENCE_RECORD_RESULT) {
+		r->code = record->code;
+		r->all_off = record->all_off;
 	}
-	return FE_AGENT_ERROR;
+	if (record->kind != FENCE_RECORD_DEVICE)
+		return;
+	r->count++;
+	if (!entry)
+		return;
+	*entry = (struct fence_log){ .error = record->code, .method_num = record->method, .device_num = record->device };
+	memcpy(entry->agent_name, record->agent, sizeof(entry->agent_name) - 1);
+	memcpy(entry->agent_args, record->args, sizeof(entry->agent_args) - 1);
 }
 
-/* "fence n2 dev 0.1 agent fence_ipmilan result: success", and after it "agent args: a=b c=d ". */
-static void read_line(struct reader *r, const char *line, const char *word)
+/* The caller's, with the request for records. Free only the array. */
+static char **environment(void)
 {
-	struct fence_log *last = r->log && r->count > 0 && r->count <= r->size ? &r->log[r->count - 1] : NULL;
-	char agent[FENCE_AGENT_NAME_MAX];
-	int method, device, at = 0;
+	size_t n = 0;
+	char **all;
 
-	if (!strncmp(line, "agent args: ", 12)) {
-		if (last)
-			snprintf(last->agent_args, sizeof(last->agent_args), "%s", line + 12);
-		return;
-	}
-	if (strncmp(line, word, strlen(word)) || line[strlen(word)] != ' ')
-		return;
-	/* Behind the node's name, which may be a longer form of the one that was given. */
-	line = strchr(line + strlen(word) + 1, ' ');
-	if (!line)
-		return;
-	line++;
-	if (sscanf(line, "dev %d.%d agent %255s result: %n", &method, &device, agent, &at) < 3 || !at) {
-		snprintf(r->verdict, sizeof(r->verdict), "%s", line);
-		return;
-	}
-	if (r->log && r->count < r->size) {
-		r->log[r->count] = (struct fence_log){ .method_num = method, .device_num = device };
-		r->log[r->count].error = result_number(line + at);
-		snprintf(r->log[r->count].agent_name, FENCE_AGENT_NAME_MAX, "%s", strcmp(agent, "none") ? agent : "");
-	}
-	r->count++;
+	while (environ && environ[n])
+		n++;
+	all = calloc(n + 2, sizeof(*all));
+	if (!all)
+		return NULL;
+	all[0] = (char *)FENCE_RECORDS_VARIABLE "=1";
+	for (size_t i = 0; i < n; i++)
+		all[i + 1] = environ[i];
+	return all;
 }
 
 static int start(char *const argv[], pid_t *ret_pid, FILE **ret)
 {
 	const char *folder = secure_getenv("HAWSER_SBIN_DIR");
-	char path[4096];
+	char path[4096], **env;
 	int ends[2], r;
 
 	snprintf(path, sizeof(path), "%s/fence_node", folder ? folder : HAWSER_SBIN_DIR);
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
-	r = clu_spawn(path, argv, environ, (const int[]){ CLU_SPAWN_NULL, CLU_SPAWN_NULL, ends[1] }, 0, ret_pid);
+	env = environment();
+	r = env ? clu_spawn(path, argv, env, (const int[]){ CLU_SPAWN_NULL, ends[1], CLU_SPAWN_NULL }, 0, ret_pid) : -ENOMEM;
+	free(env);
 	close(ends[1]);
 	*ret = r ? NULL : fdopen(ends[0], "r");
 	if (!*ret)
@@ -101,42 +82,44 @@ static int start(char *const argv[], pid_t *ret_pid, FILE **ret)
 	return r;
 }
 
-/* Runs it to its end. The exit status; -1: it did not run. */
-static int run(struct reader *r, char *const argv[], const char *word)
+/* A signal of the caller does not end the reading. */
+static bool read_record(FILE *f, struct fence_record *ret)
 {
-	char *line = NULL;
-	size_t size = 0;
-	ssize_t n;
+	size_t got = 0;
+
+	while ((got += fread((char *)ret + got, 1, sizeof(*ret) - got, f)) < sizeof(*ret) && ferror(f) && errno == EINTR)
+		clearerr(f);
+	return got == sizeof(*ret);
+}
+
+/* Runs it to its end. The exit status; -1: it did not run. */
+static int run(struct reader *r, char *const argv[])
+{
+	struct fence_record record;
 	pid_t pid;
 	FILE *f;
 	int status = 0;
 
 	if (start(argv, &pid, &f) < 0)
 		return -1;
-	while (f && (n = getline(&line, &size, f)) > 0) {
-		if (line[n - 1] == '\n')
-			line[n - 1] = '\0';
-		read_line(r, line, word);
-	}
-	free(line);
+	while (f && read_record(f, &record))
+		take(r, &record);
 	if (f)
 		fclose(f);
 	while (waitpid(pid, &status, 0) < 0) {
-		/* A program that ignores SIGCHLD has no status to read: the last line tells it as well. */
+		/* A program that ignores SIGCHLD has no status to read. */
 		if (errno != EINTR)
-			return !strncmp(r->verdict, "success", 7) ? 0 : !strcmp(r->verdict, "undefined") ? 2
-													 : 1;
+			return r->code;
 	}
 	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-static int work(const char *option, const char *word, char *name, int method, struct fence_log *log, int log_size,
-	int *log_count)
+static int work(const char *option, char *name, int method, struct fence_log *log, int log_size, int *log_count)
 {
-	struct reader r = { .log = log, .size = log_size };
+	struct reader r = { .log = log, .size = log_size, .code = -1 };
 	char number[16];
-	char *argv[8] = { (char *)"fence_node", (char *)"-vv" };
-	unsigned n = 2;
+	char *argv[8] = { (char *)"fence_node" };
+	unsigned n = 1;
 	int code;
 
 	if (log_count)
@@ -151,25 +134,28 @@ static int work(const char *option, const char *word, char *name, int method, st
 		argv[n++] = number;
 	}
 	argv[n] = name;
-	code = run(&r, argv, word);
+	code = run(&r, argv);
 	if (log_count)
 		*log_count = r.count;
+	/* The exit code does not tell on from off. */
+	if (code == 0 && r.code < 0 && option && !strcmp(option, "-S"))
+		return -1;
 	if (code == 0)
-		return !strcmp(r.verdict, "success off") ? 2 : 0;
+		return r.all_off ? 2 : 0;
 	return code == 2 ? -2 : -1;
 }
 
 int fence_node(char *name, struct fence_log *log, int log_size, int *log_count)
 {
-	return work(NULL, "fence", name, 0, log, log_size, log_count);
+	return work(NULL, name, 0, log, log_size, log_count);
 }
 
 int unfence_node(char *name, struct fence_log *log, int log_size, int *log_count)
 {
-	return work("-U", "unfence", name, 0, log, log_size, log_count);
+	return work("-U", name, 0, log, log_size, log_count);
 }
 
 int fence_node_status(char *victim, struct fence_log *log, int log_size, int *log_count, int use_method_num)
 {
-	return work("-S", "status", victim, use_method_num, log, log_size, log_count);
+	return work("-S", victim, use_method_num, log, log_size, log_count);
 }

@@ -18,10 +18,12 @@
 #include "clu_secret.h"
 #include "clu_stdout.h"
 #include "clu_store.h"
+#include "clu_usage.h"
 #include "fence_local.h"
 #include "fence_node_lease.h"
 #include "fence_node_quorum.h"
 #include "fence_node_tell.h"
+#include "fence_record.h"
 #include "fenced_ask.h"
 #include "fenced_evidence.h"
 #include "fenced_member.h"
@@ -35,6 +37,7 @@ struct fence_node {
 	unsigned verbose;
 	bool brief;
 	char failure[256]; /* with brief: the reason of the first device that has failed */
+	bool all_off; /* by a status */
 	bool tell; /* fenced */
 	long wait_s; /* for quorum */
 	bool force; /* unfence without it; fence out of turn */
@@ -46,20 +49,41 @@ struct fence_node {
 	char power[128];
 };
 
-static void say_args(const struct fence_step *s)
+static void list_args(const struct fence_step *s, struct clu_buf *ret)
 {
-	fprintf(stderr, "agent args: ");
 	for (const char *line = s->input; *line; line += strcspn(line, "\n") + 1) {
 		char name[256], whole[FENCE_MAX_INPUT];
 
 		snprintf(name, sizeof(name), "%.*s", (int)strcspn(line, "="), line);
 		snprintf(whole, sizeof(whole), "%.*s", (int)strcspn(line, "\n"), line);
 		if (clu_secret_shown(NULL, name, whole) != whole)
-			fprintf(stderr, "%s=" CLU_SECRET_MASK " ", name);
+			clu_buf_printf(ret, "%s=" CLU_SECRET_MASK " ", name);
 		else
-			fprintf(stderr, "%.*s ", (int)strcspn(line, "\n"), line);
+			clu_buf_printf(ret, "%.*s ", (int)strcspn(line, "\n"), line);
 	}
-	fputc('\n', stderr);
+}
+
+static void write_record(const struct fence_record *record)
+{
+	if (getenv(FENCE_RECORDS_VARIABLE))
+		(void)fwrite(record, sizeof(*record), 1, stdout); /* clu_stdout_watch() reports a failure */
+}
+
+static void say_details(const struct fence_node *f, unsigned method, const struct fence_step *s, enum fence_error e)
+{
+	struct fence_record record = { .kind = FENCE_RECORD_DEVICE, .code = e, .method = (int32_t)method };
+	struct clu_buf args = CLU_BUF_INIT;
+
+	if (s && s->input) {
+		list_args(s, &args);
+		if (f->verbose > 1)
+			fprintf(stderr, "agent args: %s\n", clu_buf_text(&args));
+	}
+	record.device = s ? (int32_t)s->number : 0;
+	snprintf(record.agent, sizeof(record.agent), "%s", s && s->agent ? s->agent : "");
+	snprintf(record.args, sizeof(record.args), "%s", clu_buf_text(&args));
+	write_record(&record);
+	clu_buf_free(&args);
 }
 
 static void say(struct fence_node *f, unsigned method, const struct fence_step *s, enum fence_error e)
@@ -82,8 +106,7 @@ static void say(struct fence_node *f, unsigned method, const struct fence_step *
 		fprintf(stderr, "agent said: %s\n", f->local.reason);
 	else if (!ok && s)
 		fprintf(stderr, "fence_node: %s of %s: %s\n", s->action ? s->action : f->word, s->label, f->local.reason);
-	if (f->verbose > 1 && s && s->input)
-		say_args(s);
+	say_details(f, method, s, e);
 }
 
 static enum fence_error run_step(struct fence_node *f, const struct fence_step *s)
@@ -379,6 +402,7 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 		return r;
 	case FENCE_PLAN_STATUS:
 		r = do_status(f, p, &on);
+		f->all_off = !r && !on;
 		verdict(f, r ? LOG_ERR : LOG_INFO, "%s", r ? "failed status error" : on ? "success on"
 											: "success off");
 		return r;
@@ -386,36 +410,24 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 	return 1;
 }
 
-static const struct option longopts[] = {
-	{ "unfence", no_argument, NULL, 'U' },
-	{ "status", no_argument, NULL, 'S' },
-	{ "verbose", no_argument, NULL, 'v' },
-	{ "brief", no_argument, NULL, 'B' },
-	{ "external", required_argument, NULL, 'e' },
-	{ "method", required_argument, NULL, 'm' },
-	{ "wait", required_argument, NULL, 'w' },
-	{ "force", no_argument, NULL, 'F' },
-	{ "help", no_argument, NULL, 'h' },
-	{ "version", no_argument, NULL, 'V' },
-	{ NULL, 0, NULL, 0 },
+static const struct clu_usage usage = {
+	.head = "Usage: fence_node [-U | -S] [-v] [-e 0|1] [-m NUMBER] [-w SECONDS] NODE\n\n"
+		"Fences NODE now with its methods in cluster.conf, in order, from this node.\n\n",
+	.tail = "\nExit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n",
+	.column = 21,
+	.options = {
+		{ 'U', true, "unfence", "", "run the unfence devices instead (NODE: this node if not given)" },
+		{ 'S', true, "status", "", "ask all devices for the power state" },
+		{ 'm', true, "method", " N", "only the N-th method, from 1" },
+		{ 'v', true, "verbose", "", "show every device's result; twice: also its arguments" },
+		{ 'B', false, "brief", "", "-S: if a device fails, the last line is its reason" },
+		{ 'e', true, "external", " N", "0: do not tell the fence domain (1)" },
+		{ 'w', true, "wait", " S", "-U: wait up to S seconds for quorum (20; -1 = for ever)" },
+		{ 'F', false, "force", "", "in a pair: fence out of turn; -U: unfence without quorum" },
+		{ 'h', true, "help", "", "this text" },
+		{ 'V', true, "version", "", "version" },
+	},
 };
-
-static void usage(void)
-{
-	printf("Usage: fence_node [-U | -S] [-v] [-e 0|1] [-m NUMBER] [-w SECONDS] NODE\n\n"
-	       "Fences NODE now with its methods in cluster.conf, in order, from this node.\n\n"
-	       "  -U, --unfence      run the unfence devices instead (NODE: this node if not given)\n"
-	       "  -S, --status       ask all devices for the power state\n"
-	       "  -m, --method N     only the N-th method, from 1\n"
-	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
-	       "      --brief        -S: if a device fails, the last line is its reason\n"
-	       "  -e, --external N   0: do not tell the fence domain (1)\n"
-	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
-	       "      --force        in a pair: fence out of turn; -U: unfence without quorum\n"
-	       "  -h, --help         this text\n"
-	       "  -V, --version      version\n\n"
-	       "Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");
-}
 
 static bool any_node_unfences(struct fence_local *l)
 {
@@ -472,18 +484,20 @@ static int run(struct fence_node *f, const char *given)
 		r = make_plan(f, &plan) < 0 ? 1 : act(f, plan);
 	fence_plan_free(plan);
 	fence_local_close(&f->local);
+	write_record(&(struct fence_record){ .kind = FENCE_RECORD_RESULT, .code = r, .all_off = f->all_off });
 	return r;
 }
 
 int main(int argc, char **argv)
 {
 	struct fence_node f = { .kind = FENCE_PLAN_FENCE, .word = "fence", .tell = true, .wait_s = UNFENCE_WAIT_S };
+	const struct clu_getopt_spec spec = clu_usage_spec(&usage);
 	const char *node = NULL;
 	char *end;
 	int c;
 
 	clu_stdout_watch("fence_node");
-	while ((c = clu_getopt(argc, argv, "USve:m:w:hV", longopts, "m", 1)) != -1) {
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "m", 1)) != -1) {
 		switch (c) {
 		case 'U':
 			f.kind = FENCE_PLAN_UNFENCE;
@@ -520,7 +534,7 @@ int main(int argc, char **argv)
 			f.force = true;
 			break;
 		case 'h':
-			usage();
+			clu_usage_print(&usage);
 			return 0;
 		case 'V':
 			printf("fence_node (hawser) %s\n", PACKAGE_VERSION);

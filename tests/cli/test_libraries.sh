@@ -66,6 +66,13 @@ export HAWSER_SBIN_DIR HAWSER_CONF HAWSER_LIBEXEC_DIR HAWSER_RUN_DIR LD_LIBRARY_
 grep -q '^result 0, 2 devices$' "$tmp/out" && grep -q '^error 2 method 0 device 0 agent fence_note args .*ipaddr=dead' "$tmp/out" &&
 	grep -q '^error 1 method 1 device 0 agent fence_note args .*ipaddr=good' "$tmp/out" || { echo "FAILED: fence_node()"; cat "$tmp/out"; status=1; }
 grep -q secret "$tmp/out" && { echo "FAILED: a password is in the log"; status=1; }
+for row in 0:0:12 2:2:13 1:-1:14; do # the agent's exit code, the result, each device's error
+	printf '#!/bin/sh\ncat >/dev/null\nexit %s\n' "${row%%:*}" >"$tmp/agents/fence/fence_note"
+	row=${row#*:}
+	"$tmp/user" status n1 >"$tmp/out"
+	grep -q "^result ${row%:*}, 2 devices$" "$tmp/out" && grep -q "^error ${row#*:} method 1 " "$tmp/out" ||
+		{ echo "FAILED: fence_node_status()"; cat "$tmp/out"; status=1; }
+done
 for what in fence unfence status; do
 	"$tmp/user" "$what" n2 >"$tmp/out"
 	grep -q '^result -2, 0 devices$' "$tmp/out" || { echo "FAILED: $what without a device"; cat "$tmp/out"; status=1; }

@@ -14,6 +14,7 @@
 #include "clu_args.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
+#include "clu_usage.h"
 #include "gnbd_ask.h"
 #include "gnbd_say.h"
 #include "gnbd_uid.h"
@@ -32,32 +33,45 @@ struct options {
 	size_t n_allow;
 };
 
+enum { OPT_ALLOW = 256,
+	OPT_LINEAGE,
+	OPT_JSON };
+
+static const struct clu_usage table = {
+	.head = "Usage: gnbd_export [options]\n"
+		"Without an action the exports are listed.\n\n",
+	.tail = "",
+	.column = 25,
+	.options = {
+		{ 'e', true, "", " NAME", "export a disk under this name; needs -d" },
+		{ 'r', true, "", "", "remove the exports whose names follow" },
+		{ 'R', true, "", "", "remove all exports" },
+		{ 'g', true, "resize", " NAME", "give an export and its imports the size to which its disk has grown" },
+		{ 'l', true, "", "", "list the exports" },
+		{ 'p', true, "properties", " NAME", "print one export as KEY=VALUE lines, for scripts" },
+		{ 'L', true, "", "", "list the clients' connections" },
+		{ 'a', true, "", "", "end connections whose clients are gone" },
+		CLU_USAGE_TEXT(0, "\n"),
+		{ 'd', true, "", " PATH", "the block device or file to export" },
+		{ 'c', true, "", "", "cached: one server only, and this machine does not use the disk itself" },
+		{ 'o', true, "", "", "read-only" },
+		{ 't', true, "", " SECONDS", "uncached: after so long a client gives this server up (60)" },
+		{ 'u', true, "", " ID", "the disk's unique id, the same on each server that exports it" },
+		{ 'U', true, "", "[COMMAND]", "have COMMAND print the unique id (" DEFAULT_UID_COMMAND ")" },
+		{ 'O', true, "", "", "with -r, -R: cut off the clients that use the exports" },
+		{ OPT_ALLOW, false, "allow", " ADDR", "only clients from ADDRESS or ADDRESS/BITS; may be repeated" },
+		{ OPT_LINEAGE, false, "lineage", " N", "of a replicated disk: imports go on only with the same number" },
+		{ OPT_JSON, false, "json", "", "print the list as JSON" },
+		{ 'q', true, "", "", "print errors only" },
+		{ 'v', true, "", "", "print more details" },
+		{ 'h', true, "help", "", "this text" },
+		{ 'V', true, "version", "", "version" },
+	},
+};
+
 static void usage(void)
 {
-	fputs("Usage: gnbd_export [options]\n"
-	      "Without an action the exports are listed.\n\n"
-	      "  -e NAME            export a disk under this name; needs -d\n"
-	      "  -r NAME...         remove exports\n"
-	      "  -R                 remove all exports\n"
-	      "  -g, --resize NAME  give an export and its imports the size to which its disk has grown\n"
-	      "  -l                 list the exports\n"
-	      "  -L                 list the clients' connections\n"
-	      "  -a                 end connections whose clients are gone\n\n"
-	      "  -d PATH            the block device or file to export\n"
-	      "  -c                 cached: one server only, and this machine does not use the disk itself\n"
-	      "  -o                 read-only\n"
-	      "  -t SECONDS         uncached: after so long a client gives this server up (60)\n"
-	      "  -u ID              the disk's unique id, the same on each server that exports it\n"
-	      "  -U[COMMAND]        have COMMAND print the unique id (" DEFAULT_UID_COMMAND ")\n"
-	      "  -O                 with -r, -R: cut off the clients that use the exports\n"
-	      "      --allow ADDR   only clients from ADDRESS or ADDRESS/BITS; may be repeated\n"
-	      "      --lineage N    of a replicated disk: imports go on only with the same number\n"
-	      "      --json         print the list as JSON\n"
-	      "  -q                 print errors only\n"
-	      "  -v                 print more details\n"
-	      "  -h, --help         this text\n"
-	      "  -V, --version      version\n",
-		stdout);
+	clu_usage_print(&table);
 }
 
 static int ask(const Hawser__GnbdRequest *q, Hawser__GnbdAnswer **ret, const char *doing)
@@ -223,6 +237,27 @@ static void print_exports(const Hawser__GnbdAnswer *a)
 	}
 }
 
+static void print_properties(const Hawser__GnbdAnswer *a, const char *name)
+{
+	const Hawser__GnbdExport *e = NULL;
+
+	for (size_t i = 0; i < a->n_exports; i++)
+		if (!strcmp(a->exports[i]->name, name) && (!e || e->invalid))
+			e = a->exports[i];
+	if (!e) {
+		puts("state=absent");
+		return;
+	}
+	printf("state=%s\npath=%s\nreadonly=%d\ncached=%d\ngone=%d\n", e->invalid ? "invalid" : "exported", e->path, e->readonly,
+		e->cached, e->gone);
+	if (e->lineage)
+		printf("lineage=%llu\n", (unsigned long long)e->lineage);
+	if (e->io_error)
+		printf("io_error=%s\n", strerror((int)e->io_error));
+	for (size_t i = 0; i < e->n_allow; i++)
+		printf("allow=%s\n", e->allow[i]);
+}
+
 static void print_sessions(const Hawser__GnbdAnswer *a)
 {
 	if (!a->n_sessions)
@@ -285,6 +320,8 @@ static int do_list(const struct options *o)
 		return 1;
 	if (o->json)
 		print_json(a);
+	else if (o->action == 'p')
+		print_properties(a, o->name);
 	else if (o->action == 'L')
 		print_sessions(a);
 	else
@@ -320,6 +357,8 @@ static bool check(const struct options *o, int n_names)
 		gnbd_error("flag -%s can only be used with -e", flag);
 	else if (o->override && o->action != 'r' && o->action != 'R')
 		gnbd_error("flag -O can only be used with -r or -R");
+	else if (o->json && o->action == 'p')
+		gnbd_error("flags -p and --json are not compatible");
 	else if (o->action == 'e' && !o->path)
 		gnbd_error("flag -e needs -d: the block device or file to export");
 	else if (o->cached && (o->timeout || o->uid || o->uid_command))
@@ -336,20 +375,6 @@ static bool check(const struct options *o, int n_names)
 		return true;
 	return false;
 }
-
-enum { OPT_ALLOW = 256,
-	OPT_LINEAGE,
-	OPT_JSON };
-
-static const struct option longs[] = {
-	{ "allow", required_argument, NULL, OPT_ALLOW },
-	{ "json", no_argument, NULL, OPT_JSON },
-	{ "lineage", required_argument, NULL, OPT_LINEAGE },
-	{ "resize", required_argument, NULL, 'g' },
-	{ "help", no_argument, NULL, 'h' },
-	{ "version", no_argument, NULL, 'V' },
-	{ NULL, 0, NULL, 0 },
-};
 
 static bool read_lineage(const char *text, uint64_t *ret)
 {
@@ -369,6 +394,7 @@ static int take(struct options *o, int c)
 	switch (c) {
 	case 'e':
 	case 'g':
+	case 'p':
 		o->name = optarg;
 		ok = gnbd_action(&o->action, (char)c);
 		break;
@@ -425,12 +451,13 @@ static int take(struct options *o, int c)
 int main(int argc, char **argv)
 {
 	Hawser__GnbdRequest probe = HAWSER__GNBD_REQUEST__INIT;
+	const struct clu_getopt_spec spec = clu_usage_spec(&table);
 	struct options o = { 0 };
 	int c, code = 0;
 
 	gnbd_program = "gnbd_export";
 	clu_stdout_watch(gnbd_program);
-	while ((c = clu_getopt(argc, argv, "ace:d:g:hlLoOqrRt:u:U::vV", longs, "edguU", 1)) != -1) {
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "edgpuU", 1)) != -1) {
 		code = take(&o, c);
 		if (code >= 0)
 			return code;

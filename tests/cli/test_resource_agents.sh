@@ -104,8 +104,9 @@ check_gnbd_export()
 	cd "${0%/*}/exports" || exit 1
 	echo "$*" >>../gnbd
 	case $* in
-	'') for e in *; do [ ! -e "$e" ] || { echo "Server[1] : $e $(head -n 1 "$e")"; sed -i 1d "$e"; }; done
-		[ ! -e data ] || printf '%s\n' 'readonly : yes' 'cached : no' 'allow : 10.0.0.0/24' 'allow : 10.1.0.1' ;;
+	--properties*) [ -e "$2" ] || exec echo state=absent
+		state=$(head -n 1 "$2"); sed -i 1d "$2"
+		printf '%s\n' "state=${state:-exported}" readonly=1 cached=0 allow=10.0.0.0/24 allow=10.1.0.1 ;;
 	*-e*) [ ! -e ../refuse ] || { echo "in use" >&2; exit 1; }; : >"$3" ;;
 	*-r*) [ ! -s "$4" ] && rm "$4" ;;
 	esac
@@ -126,7 +127,7 @@ check_gnbd_export()
 	expect 7 "$@" "$gnbd_agent" monitor
 	grep -qx -- '-q -e data -d /dev/vg/data -t 600 -o --allow 10.0.0.0/24 --allow 10.1.0.1' "$scratch/gnbd" &&
 		[ "$(grep -c -- '-O -r data' "$scratch/gnbd")" = 1 ] || bad "gnbd_export was called: $(cat "$scratch/gnbd")"
-	yes "(invalid)" | head -n 3 >"$scratch/exports/data" # it goes live after three listings
+	yes invalid | head -n 3 >"$scratch/exports/data" # it goes live after three listings
 	expect 0 "$@" "$gnbd_agent" stop
 	expect 7 "$@" "$gnbd_agent" status
 	expect 2 OCF_RESKEY_name=data "$gnbd_agent" start

@@ -13,6 +13,7 @@ libadmin_la_SOURCES = \
 	admin/collect/admin_json.h admin/collect/collect.h admin/collect/collect.c admin/collect/status_alerts.c \
 	admin/collect/status_console.c admin/collect/status_disks.c \
 	admin/collect/status_imports.c admin/collect/status_outlook.c admin/collect/status_outsiders.c \
+	admin/collect/status_pulse.h admin/collect/status_pulse.c admin/collect/compat/status_old_pulse.c \
 	admin/collect/status_parts.h admin/collect/status_parts.c fenced/tools/fence_tool_ls.c
 libadmin_la_SOURCES += \
 	admin/problems/problems_alerts.c admin/problems/problems_causes.c admin/problems/problems_print.c \
@@ -104,6 +105,12 @@ test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c
 test_cman_check_CPPFLAGS = $(ADMIN_CPPFLAGS)
 test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_check_LDADD = $(ADMIN_LIBS) $(NFT_LIBS) $(CMOCKA_LIBS)
+
+hawserdata_SCRIPTS += admin/tools/checkquorum
+CLEANFILES += admin/tools/checkquorum
+EXTRA_DIST += admin/tools/checkquorum.in
+admin/tools/checkquorum: %: $(srcdir)/%.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 
 include admin/alerts/local.mk
 include admin/units/local.mk

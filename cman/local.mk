@@ -193,10 +193,9 @@ sbin_PROGRAMS += cmannotifyd
 cmannotifyd_SOURCES = cman/notifyd/notifyd_main.c cman/notifyd/notifyd_leave.h cman/notifyd/notifyd_leave.c
 cmannotifyd_LDADD = libnotifyd.la libclushell.la
 sbin_SCRIPTS += cman/notifyd/cman_notify
-hawserdata_SCRIPTS += cman/qdisk/checkquorum
-CLEANFILES += cman/notifyd/cman_notify cman/qdisk/checkquorum
-EXTRA_DIST += cman/notifyd/cman_notify.in cman/qdisk/checkquorum.in
-cman/notifyd/cman_notify cman/qdisk/checkquorum: %: $(srcdir)/%.in Makefile
+CLEANFILES += cman/notifyd/cman_notify
+EXTRA_DIST += cman/notifyd/cman_notify.in
+cman/notifyd/cman_notify: %: $(srcdir)/%.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 dist_man_MANS += man/cmannotifyd.8 man/cman_notify.8
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Each .proto becomes proto/NAME.pb-c.[ch] in the build folder; include as "NAME.pb-c.h".
 PROTOS = proto/fenced.proto proto/ccsd.proto proto/cmand.proto proto/group.proto proto/rgmanager.proto proto/cmanport.proto proto/gnbd.proto \
-	proto/dlm.proto proto/console.proto proto/fenced_datagram.proto
+	proto/dlm.proto proto/console.proto proto/fenced_datagram.proto proto/pulse.proto
 PROTO_C = $(PROTOS:.proto=.pb-c.c)
 PROTO_H = $(PROTOS:.proto=.pb-c.h)
 

@@ -17,6 +17,7 @@
 #include "fence_tool_ls.h"
 #include "problems_parts.h"
 #include "status_parts.h"
+#include "status_pulse.h"
 
 struct collector {
 	enum collect_effort effort;

@@ -169,23 +169,3 @@ json_t *status_unsent(void)
 		hawser__ccsd_answer__free_unpacked(a, NULL);
 	return all;
 }
-
-json_t *status_pulse(struct clu_buf *why)
-{
-	static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
-		{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
-		{ "last heartbeat", "last_heartbeat" }, { "lvs.cf", "file" }, { "unfit", "unfit" } };
-	struct clu_buf out = CLU_BUF_INIT;
-	json_t *all = !run_tool((const char *[]){ "pulse", "--status", NULL }, &out, why) && out.len ? json_object() : NULL;
-	char *rest;
-
-	for (char *line = all ? strtok_r(out.data, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest)) {
-		const char *key = strsep(&line, ":");
-
-		for (size_t i = 0; line && i < sizeof(keys) / sizeof(keys[0]); i++)
-			if (!strcmp(key, keys[i][0]))
-				json_object_set_new(all, keys[i][1], clu_json_text(line + (*line == ' ')));
-	}
-	clu_buf_free(&out);
-	return all;
-}

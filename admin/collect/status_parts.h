@@ -30,7 +30,6 @@ struct cman_info;
 json_t *status_outsiders(const struct cman_info *info);
 /* NULL, with the reason in why: the program gave no answer. argv[0] is the name of a tool of Hawser. */
 json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
-json_t *status_pulse(struct clu_buf *why);
 
 /*
  * From rgmanager, for problems_judge(): the findings of the preflight checks, and for each member what its loss would do to

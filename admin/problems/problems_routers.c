@@ -117,7 +117,7 @@ static void add_to_pair(struct problems *p, enum problem_severity severity, cons
 void problems_of_pair(struct problems *p)
 {
 	const json_t *pulse = GET(p->state, "pulse");
-	const char *error = text_of(GET(p->state, "errors"), "pulse"), *partner = text_of(pulse, "partner");
+	const char *error = text_of(GET(p->state, "errors"), "pulse"), *partner = text_of(pulse, "partner_state");
 
 	if (*error || (problems_is_pair(p->state) && text_is(GET(p->state, "daemons"), "pulse", "down"))) {
 		json_t *f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", p->node, "daemon", "pulse"),
@@ -138,21 +138,21 @@ void problems_of_pair(struct problems *p)
 		add_to_pair(p, PROBLEM_FAULT, "pair-stop", "This router cannot stop",
 			"its stop has failed, so the partner cannot take over",
 			"remove the cause that the log of pulse names; the stop is repeated");
-	if (!text_is(pulse, "state", "active") && strncmp(partner, "active", strlen("active")) != 0)
+	if (!text_is(pulse, "state", "active") && strcmp(partner, "active") != 0)
 		add_to_pair(p, PROBLEM_FAULT, "pair-idle", "No router is active",
 			"neither this router nor its partner is known to serve",
 			"if that lasts, run pulse --status on both");
-	if (!strcmp(partner, "silent") || strstr(partner, "unable"))
+	if (!strcmp(partner, "silent") || text_is(pulse, "partner_health", "unable"))
 		add_to_pair(p, PROBLEM_WARNING, "pair-partner",
 			strcmp(partner, "silent") ? "The partner cannot serve" : "The partner is silent",
 			"no other router can take over", "run pulse --status on the partner, and check the network between the two");
-	if (strstr(partner, "degraded"))
+	if (text_is(pulse, "partner_health", "degraded"))
 		add_to_pair(p, PROBLEM_WARNING, "pair-partner", "The partner is degraded",
 			"a tracked program, a link or a network fails there", "run pulse --status on the partner");
 	if (GET(pulse, "unfit"))
 		add_to_pair(p, PROBLEM_WARNING, "pair-unfit", "This router is unfit", text_of(pulse, "unfit"),
 			"remove the cause that the log of pulse names");
-	if (!strncmp(text_of(pulse, "file"), "differs", strlen("differs")))
+	if (text_is(pulse, "file_state", "differs"))
 		add_to_pair(p, PROBLEM_WARNING, "pair-files", "The two routers have different lvs.cf files",
 			"a takeover would change what is served",
 			"copy the right file to the other router, and reload pulse there");

@@ -16,6 +16,7 @@
 #include "clu_table.h"
 #include "console_effect.h"
 #include "status_parts.h"
+#include "status_pulse.h"
 
 #define DEFAULT_FILE "/etc/sysconfig/ha/lvs.cf"
 #define MAX_ARGUMENTS 64
@@ -93,27 +94,30 @@ bool console_fos_serves(void)
 	return !access(fos_started(path), F_OK);
 }
 
-/* Those that are started here, else those of the file. NULL: it has none. */
-static json_t *failover_services(void)
+/* Adds the failover services that are started here, else those of the file, if it has any. */
+static void add_failover_services(json_t *to)
 {
 	struct clu_buf text = CLU_BUF_INIT, out = CLU_BUF_INIT, err = CLU_BUF_INIT;
 	char started[PATH_MAX];
 	const char *file = console_fos_serves() ? fos_started(started) : console_pulse_file();
+	json_t *services;
 
 	if (clu_store_read(file, CONSOLE_MAX_LVS_FILE, &text) < 0 || !console_wants_fos(clu_buf_text(&text)))
-		return NULL;
-	return clu_json_text(CONSOLE_RUN(&out, &err, "fos", "-t", "-c", file) ? "" : clu_buf_text(&out));
+		return;
+	services = console_run_json((const char *[]){ "fos", "-t", "--json", "-c", file, NULL }).body;
+	json_object_set_new(to, "failover_services", json_is_array(services) ? services : json_array());
+	/* COMPAT: the text of "fos -t". */
+	json_object_set_new(to, "failover", clu_json_text(CONSOLE_RUN(&out, &err, "fos", "-t", "-c", file) ? "" : clu_buf_text(&out)));
 }
 
 struct console_answer console_pulse(void)
 {
 	struct clu_buf why = CLU_BUF_INIT;
-	json_t *services = failover_services(), *all = status_pulse(&why);
+	json_t *all = status_pulse(&why);
 
 	if (!all)
 		return console_error(502, "%s", clu_buf_text(&why));
-	if (services)
-		json_object_set_new(all, "failover", services);
+	add_failover_services(all);
 	return console_ok(all);
 }
 
@@ -125,11 +129,12 @@ static json_t *before_restart(void)
 
 static enum console_progress settled_in(struct console_finding *f, const json_t *status)
 {
-	const char *state = console_string(status, "state"), *partner = console_string(status, "partner");
-	bool active = !strcmp(state, "active"), partner_active = !strncmp(partner, "active", strlen("active"));
+	const char *state = console_string(status, "state"), *partner = console_string(status, "partner_state");
+	bool active = !strcmp(state, "active"), partner_active = !strcmp(partner, "active");
 	bool lost = json_is_true(json_object_get(f->before, "heard")) && !strcmp(partner, "silent");
 
-	clu_buf_printf(&f->effect, "A new pulse runs with %s. Its state: %s. Its partner: %s.\n", console_pulse_file(), state, partner);
+	clu_buf_printf(&f->effect, "A new pulse runs with %s. Its state: %s. Its partner: %s.\n", console_pulse_file(), state,
+		console_string(status, "partner"));
 	if (lost)
 		clu_buf_str(&f->effect, "It no longer hears its partner, so both may serve. The keys of the pair must be equal on "
 					"both machines: copy the file, and restart pulse there too.\n");
@@ -137,7 +142,7 @@ static enum console_progress settled_in(struct console_finding *f, const json_t 
 		clu_buf_printf(&f->effect, "This router cannot serve: %s\n", console_string(status, "failure"));
 	if (json_object_get(status, "stop"))
 		clu_buf_printf(&f->effect, "Its stop %s.\n", console_string(status, "stop"));
-	if (!strncmp(console_string(status, "file"), "differs", strlen("differs")))
+	if (!strcmp(console_string(status, "file_state"), "differs"))
 		clu_buf_str(&f->warning, "The partner has another lvs.cf, and serves by its own. Copy the right one.\n");
 	if (json_object_get(status, "failure") || json_object_get(status, "stop") || (lost && active))
 		return CONSOLE_MISSED;

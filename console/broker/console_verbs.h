@@ -92,7 +92,7 @@ bool console_wants_fos(const char *lvs_cf);
 
 /* console_pulse.c */
 #define CONSOLE_MAX_LVS_FILE (1u << 20)
-/* The lines of "pulse --status", for the state; with service = fos also those of "fos -t", in "failover". */
+/* The status of pulse, for the state; with service = fos also "fos -t --json", in "failover_services". */
 struct console_answer console_pulse(void);
 /* The file that the running pulse was given with an absolute path, else the default one. */
 const char *console_pulse_file(void);

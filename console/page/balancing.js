@@ -118,23 +118,23 @@ function virtualSection(router, virtual, index) {
 const editButton = (name) => formButton("Edit", link("balancing", name));
 
 /** @param {Record<string, string>} pulse */
-function restartWarning({ state, partner, file }) {
+function restartWarning({ state, partner_state: partner, partner_health: health, file_state: file }) {
   if (state !== "active") return "This router does not serve. Until pulse is back, it cannot take over.";
-  return partner.startsWith("standby") && !partner.endsWith("unable")
-    ? `This router stops, and its partner takes over${file.startsWith("differs") ? " with its own, different lvs.cf" : ""}.`
+  return partner === "standby" && health !== "unable"
+    ? `This router stops, and its partner takes over${file === "differs" ? " with its own, different lvs.cf" : ""}.`
     : "No partner can take over. Clients get no answer until pulse is back.";
 }
 
-/** @param {string} node @param {Record<string, string>} pulse */
-function failoverSection(node, { state, partner, failover, file }) {
+/** @param {string} node @param {NonNullable<State["pulse"]>} pulse */
+function failoverSection(node, { state, partner_state: partner, failover_services: services = [], file_state: file }) {
   /** @type {import("./model.js").Status} */
   let status = { tone: ["starting", "stopping"].includes(state) ? "busy" : "warn", word: state === "standby" ? "not running" : state };
   if (state === "active") status = { tone: "ok", word: `running on ${node}` };
-  else if (partner.startsWith("active")) {
+  else if (partner === "active") {
     // The rows come from this machine's file.
     status = file === "equal" ? { tone: "ok", word: "running on the partner" } : { tone: "warn", word: "not known: the partner's file may differ" };
   }
-  const rows = [...failover.matchAll(/^(.*): (\S+) on (\S*)$/gm)].map(([, name, address, device]) =>
+  const rows = services.map(({ name, address, device }) =>
     ({ key: name, cells: [h("b.name", null, name), badge(status), h("code", null, address), h("code.dim", null, device)] }));
   return h("section", { "data-key": "failover" },
     h("div.heading", null, h("h2", null, "Failover services"), editButton("lvs")),
@@ -145,7 +145,7 @@ function failoverSection(node, { state, partner, failover, file }) {
 /** @param {string} node @param {Record<string, string>} pulse */
 function pairCards(node, pulse) {
   const { role, state, health, failure, partner, heard_on: channels, last_heartbeat: heard, file } = pulse;
-  const tone = (/** @type {string} */ word) => word.startsWith("active") && "ok" || word.startsWith("standby") && "off" || "warn";
+  const tone = (/** @type {string} */ word) => word === "active" && "ok" || word === "standby" && "off" || "warn";
   return h("div.columns", null,
     h("div.card", { "data-key": "self" },
       h("div.line", null, h("h3.name.grow", null, `${node}, the ${role}`), badge({ tone: tone(state), word: `${state}, ${health}` })),
@@ -153,10 +153,11 @@ function pairCards(node, pulse) {
       h("div.buttons", null, actionButton({ verb: "Restart pulse", subject: `on ${node}`, request: { action: "pulse-restart" },
         warning: restartWarning(pulse) }, { role: "admin" }))),
     h(channels ? "div.card" : "div.card.absent", { "data-key": "partner" },
-      h("div.line", null, h("h3.grow", null, "Partner"), badge({ tone: partner === "none" ? "off" : tone(partner), word: partner })),
+      h("div.line", null, h("h3.grow", null, "Partner"),
+        badge({ tone: pulse.partner_state === "none" ? "off" : tone(pulse.partner_state), word: partner })),
       channels && h("p.dim", null, `Heartbeats: ${channels.replace(" ", " and ")}`),
       heard && h("p.dim", null, `Last heartbeat: ${age(now() - Date.parse(heard) / 1000)} ago`),
-      file && badge({ tone: file === "equal" ? "ok" : "warn", word: `lvs.cf: ${file}` })));
+      file && badge({ tone: pulse.file_state === "equal" ? "ok" : "warn", word: `lvs.cf: ${file}` })));
 }
 
 /** @param {Router} router */
@@ -176,7 +177,7 @@ export function view(state, name, more) {
   const routers = routersOf(state);
   /** @type {string[]} */
   const names = configuredRouters(state).data?.elements.map((/** @type {Element} */ e) => e.getAttribute("name")) || [];
-  const fos = state.pulse?.failover !== undefined;
+  const fos = state.pulse?.failover_services !== undefined;
   const unseen = (state.quorum && names || !fos && ["lvs"] || []).filter((other) => !routers.some((router) => router.name === other));
   return [
     heading("Balancing", state.quorum && formButton("New balancer", "#/new/balancer", "primary")),

@@ -162,7 +162,7 @@ export function byCause(problems) {
 function pairHeadline({ node, pulse }) {
   if (!pulse) return { tone: "bad", word: `${node} does not know the state of its pair` };
   if (pulse.state === "active") return { tone: "ok", word: `${node} is the active router` };
-  if (pulse.partner.startsWith("active")) return { tone: "ok", word: `${node} stands by, and its partner serves` };
+  if (pulse.partner_state === "active") return { tone: "ok", word: `${node} stands by, and its partner serves` };
   return { tone: "warn", word: `${node} sees no active router` };
 }
 

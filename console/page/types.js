@@ -33,7 +33,8 @@
  * @typedef {{node: string, time: number, errors: Record<string, string>, daemons: Record<string, string>,
  *   quorum: Quorum | null, members: Member[] | null, routers: Router[] | null,
  *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck, maintenance?: string} | null,
- *   pulse: Record<string, string> | null, links?: Link[] | null, peers?: Peer[], failover: Move | null,
+ *   pulse: Record<string, string> & {failover_services?: Record<string, string>[]} | null,
+ *   links?: Link[] | null, peers?: Peer[], failover: Move | null,
  *   problems?: Judged[], survival?: Survival[],
  *   fence: {victims: Victim[], check?: FenceCheck} | null,
  *   locks: {spaces: Record<string, any>[]} | null, exports: {exports: Record<string, any>[]} | null}} State

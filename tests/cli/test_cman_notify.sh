@@ -92,33 +92,33 @@ read -r now _ </proc/uptime
 now=${now%%.*}
 
 quorum() { # CODE WHAT
-	cman/qdisk/checkquorum test 2>"$tmp/err"
+	admin/tools/checkquorum test 2>"$tmp/err"
 	local rc=$?
 	[ "$rc" = "$1" ] && [ ! -s "$tmp/err" ] || bad "checkquorum $2: $rc, $(cat "$tmp/err")"
 }
 
 quorum 0 "corosync does not run"
 echo $$ >"$tmp/pid"
-echo "Quorum: 2 Activity blocked" >"$SAYS"
+echo '{ "quorate": false }' >"$SAYS"
 quorum 0 "never quorate"
-echo "Quorum: 2  " >"$SAYS"
+echo '{ "quorate": true }' >"$SAYS"
 quorum 0 "quorate"
 [ -s "$CHECKQUORUM_TIMER" ] || bad "no time was kept"
-echo "Quorum: 2 Activity blocked" >"$SAYS"
+echo '{ "quorate": false }' >"$SAYS"
 quorum 0 "just lost"
 echo $((now > 61 ? now - 61 : -61)) >"$CHECKQUORUM_TIMER"
 [ "$now" -gt 61 ] && quorum 254 "lost for a minute"
 : >"$SAYS"
 [ "$now" -gt 61 ] && quorum 254 "corosync does not answer"
-echo "Quorum: 2  " >"$SAYS"
+echo '{ "quorate": true }' >"$SAYS"
 quorum 0 "back again"
 echo nonsense >"$CHECKQUORUM_TIMER"
-echo "Quorum: 2 Activity blocked" >"$SAYS"
+echo '{ "quorate": false }' >"$SAYS"
 quorum 0 "a broken file"
 echo 4194305 >"$tmp/pid"
 echo 1 >"$CHECKQUORUM_TIMER"
 quorum 0 "corosync has ended"
 [ ! -e "$CHECKQUORUM_TIMER" ] || bad "the next start of corosync would be measured with an old time"
-cman/qdisk/checkquorum repair
+admin/tools/checkquorum repair
 [ $? = 1 ] || bad "repair"
 exit $status

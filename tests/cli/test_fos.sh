@@ -57,6 +57,8 @@ END
 edited() { sed "$1" "$cf" >"$tmp/edited.cf" && echo "$tmp/edited.cf"; }
 
 expect 0 'mail: 10.50.0.100:8025/tcp on eth0:1' fos -t -c "$cf"
+expect 0 '"address": "10.50.0.100:8025/tcp"' fos -t --json -c "$cf"
+expect 2 'only with --test-start' fos --check --json
 expect 2 'takes one mode' fos -c "$cf"
 expect 1 'edited.cf:8: failover "mail": start_cmd without stop_cmd' pulse -t -c "$(edited /stop_cmd/d)"
 expect 1 'edited.cf:8: failover "mail": timeout = 0' fos -t -c "$(edited 's/timeout = 1/timeout = 0/')"
@@ -129,6 +131,7 @@ on 1 pulse -c "$cf" --fos="$PWD/fos" || exit 1
 await says 2 '^stop: has failed'
 has "$tmp/2/pulse.log" 'Failed to stop service.*exit code 5: device is busy'
 await says 1 '^partner: stopping'
+expect 1 'This router cannot stop' on 2 clustat --problems
 rm "$tmp/2/stop-fails"
 await says 1 '^state: active'
 await awk 'END { exit $0 != "active" }' "$tmp/1/notified"

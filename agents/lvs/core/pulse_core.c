@@ -134,7 +134,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	} else if (ev->type == CLU_EV_DEVICE) {
 		on_device(p, &ev->u.device);
 	} else if (ev->type == CLU_EV_REQUEST) {
-		clu_out_reply(out, ev->u.request.client, -EOPNOTSUPP, NULL, 0);
+		pulse_on_request(p, &ev->u.request);
 	} else if (ev->type == CLU_EV_SHUTDOWN) {
 		p->shutting_down = true;
 	}

@@ -45,6 +45,7 @@ enum pulse_device {
 	PULSE_DEVICE_NEEDS_RESTART, /* event: `data` names a changed key that counts only at a start, or is empty */
 };
 
+#define LVSD_WARNING "lvsd: warning: " /* marks the line of "lvsd --check" that pulse shows in its status */
 #define PULSE_FOS_RUNS_HERE 4 /* exit code of "fos --standby" */
 #define PULSE_NEEDS_RESTART "the change of %s is not in force; restart pulse on both routers, the standby first"
 #define PULSE_CHANNELS 2 /* public, private */

@@ -13,8 +13,6 @@
 #define COMMAND_DEADLINE_MS 60000
 #define LVSD_NOT_RUNNING 3
 #define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
-#define LVSD_NO_LINK "has no link" /* in the words of "lvsd --check" */
-#define LVSD_WARNING "lvsd: warning: "
 #define LVSD_NOT_STOPPED "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log"
 #define FOS_NOT_STOPPED "the services cannot be stopped; run \"fos --stop\" and look at its log"
 
@@ -120,7 +118,7 @@ static void on_probed(struct pulse *p, int code)
 		pulse_move(p, PULSE_STOPPING, "the service has failed its check");
 }
 
-static void on_checked(struct pulse *p, int code, bool link_lost)
+static void on_checked(struct pulse *p, int code)
 {
 	bool partner_could = pulse_partner_is(p, PULSE_STANDBY) && p->partner.fitness.health != PULSE_UNABLE;
 
@@ -131,7 +129,7 @@ static void on_checked(struct pulse *p, int code, bool link_lost)
 	else if (p->setup.fos && partner_could && (code == LVSD_NOT_RUNNING || p->failed_checks >= FAILED_CHECKS))
 		give_up(p, "the service has failed its check");
 	/* A lost link is no reason to stop while nobody else can serve. */
-	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && (partner_could || !link_lost)))
+	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && (partner_could || !p->found.no_link[0])))
 		pulse_move(p, PULSE_STARTING, "the service has failed its check");
 }
 
@@ -181,7 +179,7 @@ void pulse_on_child(struct pulse *p, const struct clu_child_end *e)
 	if (!code && job == JOB_CHECK)
 		keep_warning(p, e->tail);
 	if (job == JOB_CHECK) {
-		on_checked(p, code, code > 0 && strstr(e->tail, LVSD_NO_LINK));
+		on_checked(p, code);
 	} else if (job == JOB_START && code) {
 		give_up(p, "the service has failed to start");
 	} else if (job == JOB_START) {

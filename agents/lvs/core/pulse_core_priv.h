@@ -88,6 +88,7 @@ void pulse_send_if_due(struct pulse *p);
 void pulse_on_heartbeat(struct pulse *p, const struct clu_device *d);
 
 /* pulse_core_status.c */
+void pulse_on_request(struct pulse *p, const struct clu_request *request);
 void pulse_dump(const void *core, struct clu_buf *ret);
 
 #endif

@@ -26,6 +26,7 @@
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 #include "lvsd_takeover.h"
+#include "pulse_core.h"
 
 #define PENDING_MS 50 /* between questions for the verdict of a reload that waits for host names */
 
@@ -126,7 +127,7 @@ static int do_check(const struct lvsd_opts *o, bool quiet)
 		fprintf(stderr, "lvsd: \"%s\" runs, but: %s; restart it to put things right\n", o->name,
 			json_string_value(json_object_get(said, "why")));
 	else if (!quiet && json_is_string(json_object_get(said, "warning")))
-		fprintf(stderr, "lvsd: warning: %s\n", json_string_value(json_object_get(said, "warning")));
+		fprintf(stderr, LVSD_WARNING "%s\n", json_string_value(json_object_get(said, "warning")));
 	json_decref(said);
 	return ok ? LVSD_OK : LVSD_FAILED;
 }

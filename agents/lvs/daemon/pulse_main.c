@@ -14,6 +14,7 @@
 #include "clu_client.h"
 #include "clu_notify.h"
 #include "clu_stdout.h"
+#include "clu_usage.h"
 #include "fos_conf.h"
 #include "ip_keeper.h"
 #include "lvs_parse.h"
@@ -22,26 +23,28 @@
 
 #define RETRY_MS 2000 /* for a host name, or a corrected file */
 
-static const char help[] =
-	"usage: pulse [OPTION]...\n"
-	"Runs the LVS router or the failover services of an lvs.cf on one of two machines, without a cluster.\n"
-	"Start it on both.\n"
-	"\n"
-	"  -c, --configfile=FILE  configuration, default " LVSD_DEFAULT_CONF "\n"
-	"  -f, -n, --foreground, --nodaemon\n"
-	"                         stay in the foreground and log to stderr\n"
-	"  -v, --verbose          log more\n"
-	"  -t, --test-start       check the configuration, print this machine's role, start nothing\n"
-	"      --forceactive      start the router without waiting for the partner\n"
-	"      --director=WHICH   for lvsd: auto (default), ipvs or nft\n"
-	"      --lvsd=PATH        default " HAWSER_SBIN_DIR "/lvsd\n"
-	"      --fos=PATH         for service = fos, default " HAWSER_SBIN_DIR "/fos\n"
-	"      --status           show role, state and partner of the running pulse\n"
-	"  -h, --help             this text\n"
-	"  -V, --version          version\n"
-	"\n"
-	"Exit code: 0 success, 1 failure, 2 wrong usage, 3 not running (--status), 4 runs already.\n"
-	"See pulse(8) and lvs.cf(5).\n";
+static const struct clu_usage usage = {
+	.head = "usage: pulse [OPTION]...\n"
+		"Runs the LVS router or the failover services of an lvs.cf on one of two machines, without a cluster.\n"
+		"Start it on both.\n\n",
+	.tail = "\nExit code: 0 success, 1 failure, 2 wrong usage, 3 not running (--status), 4 runs already.\n"
+		"See pulse(8) and lvs.cf(5).\n",
+	.column = 25,
+	.options = {
+		{ 'c', true, "configfile", "=FILE", "configuration, default " LVSD_DEFAULT_CONF },
+		{ 'f', true, "foreground", "", NULL },
+		{ 'n', true, "nodaemon", "", "stay in the foreground and log to stderr" },
+		{ 'v', true, "verbose", "", "log more" },
+		{ 't', true, "test-start", "", "check the configuration, print this machine's role, start nothing" },
+		{ 'F', false, "forceactive", "", "start the router without waiting for the partner" },
+		{ 'd', false, "director", "=WHICH", "for lvsd: auto (default), ipvs or nft" },
+		{ 'l', false, "lvsd", "=PATH", "default " HAWSER_SBIN_DIR "/lvsd" },
+		{ 'o', false, "fos", "=PATH", "for service = fos, default " HAWSER_SBIN_DIR "/fos" },
+		{ 's', false, "status", "", "show role, state and partner of the running pulse" },
+		{ 'h', true, "help", "", "this text" },
+		{ 'V', true, "version", "", "version" },
+	},
+};
 
 static void *core_new(void *ctx, const char **why)
 {
@@ -135,21 +138,7 @@ static int run(struct pulse_net_setup *s, bool foreground, bool verbose)
 
 int main(int argc, char **argv)
 {
-	static const struct option options[] = {
-		{ "configfile", required_argument, NULL, 'c' },
-		{ "foreground", no_argument, NULL, 'f' },
-		{ "nodaemon", no_argument, NULL, 'n' },
-		{ "verbose", no_argument, NULL, 'v' },
-		{ "test-start", no_argument, NULL, 't' },
-		{ "forceactive", no_argument, NULL, 'F' },
-		{ "director", required_argument, NULL, 'd' },
-		{ "lvsd", required_argument, NULL, 'l' },
-		{ "fos", required_argument, NULL, 'o' },
-		{ "status", no_argument, NULL, 's' },
-		{ "help", no_argument, NULL, 'h' },
-		{ "version", no_argument, NULL, 'V' },
-		{ NULL, 0, NULL, 0 },
-	};
+	const struct clu_getopt_spec spec = clu_usage_spec(&usage);
 	static struct pulse_net_setup s = {
 		.core = { .program = HAWSER_SBIN_DIR "/lvsd", .file = LVSD_DEFAULT_CONF, .director = "auto" },
 	};
@@ -159,7 +148,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("pulse");
-	while ((c = getopt_long(argc, argv, "c:fnvthV", options, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, spec.letters, spec.longs, NULL)) != -1) {
 		given[c] = true;
 		s.core.file = c == 'c' ? optarg : s.core.file;
 		s.core.program = c == 'l' ? optarg : s.core.program;
@@ -171,7 +160,10 @@ int main(int argc, char **argv)
 		return LVSD_USAGE;
 	}
 	if (given['h'] || given['V']) {
-		fputs(given['h'] ? help : "pulse (hawser) " PACKAGE_VERSION "\n", stdout);
+		if (given['h'])
+			clu_usage_print(&usage);
+		else
+			puts("pulse (hawser) " PACKAGE_VERSION);
 		return LVSD_OK;
 	}
 	if (given['s'])

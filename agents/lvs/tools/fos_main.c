@@ -14,6 +14,8 @@
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_stdout.h"
+#include "clu_table.h"
+#include "clu_usage.h"
 #include "fos_services.h"
 #include "lvs_clock.h"
 #include "lvsd.h"
@@ -22,34 +24,10 @@
 
 #define ANNOUNCEMENTS 4 /* after that of the start */
 
-static const char help[] =
-	"usage: fos MODE [OPTION]...\n"
-	"Runs the failover blocks of an lvs.cf with service = fos on this machine. pulse calls it on the right router.\n"
-	"\n"
-	"Modes:\n"
-	"  -F, --active           start the services, and stop them on SIGTERM; SIGHUP reads the file again\n"
-	"  -f, --monitor          check the services wherever they run, and end when one fails\n"
-	"  -t, --test-start       check the configuration and list its services\n"
-	"      --ensure           add the addresses, start what does not run, restart what fails its check\n"
-	"      --reload           the same, only if they were started here; restart nothing that still listens\n"
-	"      --stop             stop the services, verify that they are gone, remove the addresses\n"
-	"      --check            do the started services pass their checks?\n"
-	"      --standby          are all services stopped on this machine?\n"
-	"      --announce         tell the neighbours again where the addresses are\n"
-	"\n"
-	"  -c, --configfile=FILE  configuration, default " LVSD_DEFAULT_CONF "\n"
-	"  -n, --nodaemon         --active, --monitor: stay in the foreground and log to stderr\n"
-	"      --nofork           stay in the foreground, log as a daemon does\n"
-	"  -v, --verbose          log more\n"
-	"  -h, --help             this text\n"
-	"  -V, --version          version\n"
-	"\n"
-	"Exit code: 0 success, 1 failure, 2 wrong usage, 3 not started here, 4 a service runs here (--standby).\n"
-	"See fos(8), pulse(8) and lvs.cf(5).\n";
-
 enum mode { ACTIVE = 'F',
 	MONITOR = 'f',
 	TEST = 't',
+	TEST_JSON = 'j',
 	ENSURE = 256,
 	RELOAD,
 	STOP,
@@ -57,13 +35,52 @@ enum mode { ACTIVE = 'F',
 	STANDBY,
 	ANNOUNCE };
 
-static void list_services(const struct lvs_conf *conf)
-{
-	char text[LVS_ADDR_TEXT];
+static const struct clu_usage usage = {
+	.head = "usage: fos MODE [OPTION]...\n"
+		"Runs the failover blocks of an lvs.cf with service = fos on this machine. pulse calls it on the right router.\n\n"
+		"Modes:\n",
+	.tail = "\nExit code: 0 success, 1 failure, 2 wrong usage, 3 not started here, 4 a service runs here (--standby).\n"
+		"See fos(8), pulse(8) and lvs.cf(5).\n",
+	.column = 25,
+	.options = {
+		{ ACTIVE, true, "active", "", "start the services, and stop them on SIGTERM; SIGHUP reads the file again" },
+		{ MONITOR, true, "monitor", "", "check the services wherever they run, and end when one fails" },
+		{ TEST, true, "test-start", "", "check the configuration and list its services" },
+		{ ENSURE, false, "ensure", "", "add the addresses, start what does not run, restart what fails its check" },
+		{ RELOAD, false, "reload", "", "the same, only if they were started here; restart nothing that still listens" },
+		{ STOP, false, "stop", "", "stop the services, verify that they are gone, remove the addresses" },
+		{ CHECK, false, "check", "", "do the started services pass their checks?" },
+		{ STANDBY, false, "standby", "", "are all services stopped on this machine?" },
+		{ ANNOUNCE, false, "announce", "", "tell the neighbours again where the addresses are" },
+		CLU_USAGE_TEXT(0, "\n"),
+		{ 'c', true, "configfile", "=FILE", "configuration, default " LVSD_DEFAULT_CONF },
+		{ TEST_JSON, false, "json", "", "--test-start: list them as JSON" },
+		{ 'n', true, "nodaemon", "", "--active, --monitor: stay in the foreground and log to stderr" },
+		{ 'N', false, "nofork", "", "stay in the foreground, log as a daemon does" },
+		{ 'v', true, "verbose", "", "log more" },
+		{ 'h', true, "help", "", "this text" },
+		{ 'V', true, "version", "", "version" },
+	},
+};
 
-	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++)
-		printf("%s: %s/%s on %s\n", v->name, lvs_addr_port_text(&v->vip.addr, v->port, text), v->udp ? "udp" : "tcp",
-			v->vip.label);
+static void list_services(const struct lvs_conf *conf, bool json)
+{
+	char text[LVS_ADDR_TEXT], address[LVS_ADDR_TEXT + sizeof("/tcp")];
+	json_t *all = json_array();
+
+	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
+		(void)lvs_addr_port_text(&v->vip.addr, v->port, text);
+		snprintf(address, sizeof(address), "%s/%s", text, v->udp ? "udp" : "tcp");
+		if (json)
+			json_array_append_new(all,
+				json_pack("{s:o, s:s, s:o}", "name", clu_json_text(v->name), "address", address, "device",
+					clu_json_text(v->vip.label)));
+		else
+			printf("%s: %s on %s\n", v->name, address, v->vip.label);
+	}
+	if (json)
+		clu_json_print(stdout, all);
+	json_decref(all);
 }
 
 /* Returns 0 when a service that answered is lost, and -ETIMEDOUT when one never answered. */
@@ -111,7 +128,7 @@ static int act(struct fos *f, enum mode mode, const struct fos_file *started, co
 	if (mode == ANNOUNCE)
 		fos_announce(f, started->conf);
 	else
-		list_services(wanted->conf);
+		list_services(wanted->conf, mode == TEST_JSON);
 	return 0;
 }
 
@@ -220,31 +237,14 @@ static int take_lock(void)
 
 int main(int argc, char **argv)
 {
-	static const struct option options[] = {
-		{ "active", no_argument, NULL, ACTIVE },
-		{ "monitor", no_argument, NULL, MONITOR },
-		{ "test-start", no_argument, NULL, TEST },
-		{ "ensure", no_argument, NULL, ENSURE },
-		{ "reload", no_argument, NULL, RELOAD },
-		{ "stop", no_argument, NULL, STOP },
-		{ "check", no_argument, NULL, CHECK },
-		{ "standby", no_argument, NULL, STANDBY },
-		{ "announce", no_argument, NULL, ANNOUNCE },
-		{ "configfile", required_argument, NULL, 'c' },
-		{ "nodaemon", no_argument, NULL, 'n' },
-		{ "nofork", no_argument, NULL, 'N' },
-		{ "verbose", no_argument, NULL, 'v' },
-		{ "help", no_argument, NULL, 'h' },
-		{ "version", no_argument, NULL, 'V' },
-		{ NULL, 0, NULL, 0 },
-	};
+	const struct clu_getopt_spec spec = clu_usage_spec(&usage);
 	static char absolute[PATH_MAX];
 	const char *file = LVSD_DEFAULT_CONF;
 	bool given[ANNOUNCE + 1] = { false }, foreground;
 	int c, mode = 0, n_modes = 0, lock = -1;
 
 	clu_stdout_watch("fos");
-	while ((c = clu_getopt(argc, argv, "Fftc:nvhV", options, "c", LVSD_USAGE)) != -1) {
+	while ((c = clu_getopt(argc, argv, spec.letters, spec.longs, "c", LVSD_USAGE)) != -1) {
 		if (!given[c] && (c == ACTIVE || c == MONITOR || c >= ENSURE)) {
 			mode = c;
 			n_modes++;
@@ -253,7 +253,10 @@ int main(int argc, char **argv)
 		file = c == 'c' ? optarg : file;
 	}
 	if (!given['?'] && (given['h'] || given['V'])) {
-		fputs(given['h'] ? help : "fos (hawser) " PACKAGE_VERSION "\n", stdout);
+		if (given['h'])
+			clu_usage_print(&usage);
+		else
+			puts("fos (hawser) " PACKAGE_VERSION);
 		return LVSD_OK;
 	}
 	if (given['?'] || optind < argc || n_modes > 1 || (!n_modes && !given[TEST])) {
@@ -261,7 +264,11 @@ int main(int argc, char **argv)
 		return LVSD_USAGE;
 	}
 	if (given[TEST])
-		return run(TEST, file);
+		return run(given[TEST_JSON] ? TEST_JSON : TEST, file);
+	if (given[TEST_JSON]) {
+		fputs("fos: --json goes only with --test-start; nothing was done\n", stderr);
+		return LVSD_USAGE;
+	}
 	if (realpath(file, absolute))
 		file = absolute;
 	foreground = given['n'] || given['N'];

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "problems_parts.h"
+#include "status_pulse.h"
 
 #define MEMBER(id, up) "{'id':" #id ",'name':'n" #id "','member':" #up ",'votes':1,'config_version':2}"
 #define NODE(id, up) "{'name':'n" #id "','online':" #up ",'rgmanager':" #up "}"
@@ -162,10 +163,12 @@ static void each_state_has_its_problems(void **state)
 		{ "{" SERVERS(UP, DOWN) "}", "The real server b of www is down" },
 		{ "{" SERVERS("'state':'up','weight_now':0", DOWN) "}", "The virtual server www serves nobody" },
 		{ "{'locks':{'spaces':[{'name':'gfs','local':true,'state':'stopped'}]}}", "The lock space gfs grants no locks" },
-		{ "{" PAIR("{'state':'standby','partner':'active, healthy','file':'equal'}") "}", "" },
-		{ "{" PAIR("{'state':'active','partner':'standby, healthy','file':'differs'}") "}",
+		{ "{" PAIR("{'state':'standby','partner_state':'active','file_state':'equal'}") "}", "" },
+		{ "{" PAIR("{'state':'active','partner_state':'standby','file_state':'differs'}") "}",
 			"The two routers have different lvs.cf files" },
-		{ "{" PAIR("{'state':'standby','partner':'silent'}") "}", "No router is active|The partner is silent" },
+		{ "{" PAIR("{'state':'standby','partner_state':'silent'}") "}", "No router is active|The partner is silent" },
+		{ "{" PAIR("{'state':'active','partner_state':'standby','partner_health':'unable'}") "}", "The partner cannot serve" },
+		{ "{" PAIR("{'state':'active','partner_state':'standby','partner_health':'degraded'}") "}", "The partner is degraded" },
 		{ "{'quorum':null,'daemons':{'ccsd':'down','pulse':'down'}}", "pulse does not run" },
 		{ "{'daemons':{'pulse':'down'}}", "" },
 	};
@@ -314,10 +317,24 @@ static void only_a_silent_victim_may_be_confirmed_off(void **state)
 	}
 }
 
+static void the_dump_of_an_old_pulse_gives_the_same_fields(void **state)
+{
+	char dump[] = "role: backup\nstate: active\npartner's reach: 1\npartner: standby, unable\nheard on:\n"
+		      "lvs.cf: differs from the partner's\n";
+	Hawser__PulseStatus s = HAWSER__PULSE_STATUS__INIT;
+
+	status_compat_pulse(dump, &s);
+	assert_string_equal(s.state, "active");
+	assert_string_equal(s.partner_state, "standby");
+	assert_string_equal(s.partner_health, "unable");
+	assert_string_equal(s.file_state, "differs");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_state_has_its_problems),
+		cmocka_unit_test(the_dump_of_an_old_pulse_gives_the_same_fields),
 		cmocka_unit_test(one_cause_is_one_problem),
 		cmocka_unit_test(a_stopped_node_is_told_to_start),
 		cmocka_unit_test(only_a_silent_victim_may_be_confirmed_off),

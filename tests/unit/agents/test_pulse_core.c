@@ -116,14 +116,18 @@ static void test_restarted_pulse_adopts_a_busy_service(void **state)
 
 static void test_router_without_partner_is_repaired_unless_its_link_is_lost(void **state)
 {
+	struct pulse_findings found = { .no_link = "eth0" };
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = PULSE_DEVICE_FINDINGS, .data = &found } };
 	struct sim_pair w;
 
 	begin(&w, 8, 0);
 	sim_pair_kill(&w, 1, true);
-	w.r[0].fault = "lvsd: \"lvs\" runs, but: device eth0 of address 192.0.2.10/24 has no link";
+	w.r[0].fault = "the check fails";
+	sim_pair_feed(&w, 0, ev);
 	sim_pair_pass(&w, 20000);
 	assert_int_equal(w.r[0].starts, 1);
-	w.r[0].fault = "lvsd: \"lvs\" runs, but: 192.0.2.10/24: is on no device of this machine";
+	found.no_link[0] = '\0';
+	sim_pair_feed(&w, 0, ev);
 	sim_pair_pass(&w, 10000);
 	assert_int_equal(w.r[0].starts, 2);
 	assert_serves(w, 0);

@@ -4,7 +4,6 @@
 #include "dlm_grow_tool.h"
 
 #include <fcntl.h>
-#include <jansson.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -14,11 +13,14 @@
 #include <unistd.h>
 
 #include "clu_capture.h"
+#include "clu_client.h"
 #include "clu_running.h"
+#include "gnbd.pb-c.h"
 #include "mount_table.h"
 
 #define KERNEL_TOOL "/usr/sbin/dlm_tool" /* of the package dlm-controld; ours diverts it */
 #define REFRESH_S "300"
+#define LIST_MS 30000
 #define STEP_S 3600u
 
 /* dlm_controld splits its command at blanks. */
@@ -86,38 +88,37 @@ static bool grow_file_system(const char *folder)
 	return run((const char *[]){ "/usr/sbin/gfs2_grow", folder, NULL }, "") && size_of(folder) > before;
 }
 
-static bool is_larger(const char *path, json_int_t sectors)
+static bool is_larger(const char *path, uint64_t sectors)
 {
 	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	const off_t bytes = fd < 0 ? -1 : lseek(fd, 0, SEEK_END);
 
 	if (fd >= 0)
 		close(fd);
-	return bytes / 512 > sectors;
+	return bytes / 512 > (off_t)sectors;
 }
 
 /* LVM leaves a volume suspended on a node whose disk is too small for it. Says what is wrong. */
 static bool exports_have_their_size(void)
 {
-	static const char *const list[] = { HAWSER_SBIN_DIR "/gnbd_export", "--json", NULL };
-	struct clu_buf out = CLU_BUF_INIT;
-	json_t *all = clu_capture(list, STEP_S, &out, NULL) ? NULL : json_loads(clu_buf_text(&out), 0, NULL), *e;
-	bool ok = all != NULL;
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	Hawser__GnbdAnswer *a = NULL;
+	bool ok;
 
+	q.verb = (char *)"list";
+	ok = !clu_client_once_pb("gnbd_serv", &q.base, LIST_MS, &hawser__gnbd_answer__descriptor, (ProtobufCMessage **)&a) && a;
 	if (!ok)
-		fputs("dlm_tool: gnbd_export does not list this node's exports: run it to see why\n", stderr);
-	for (size_t i = 0; (e = json_array_get(json_object_get(all, "exports"), i)); i++) {
-		const char *name, *path;
-		json_int_t sectors;
+		fputs("dlm_tool: gnbd_serv does not list this node's exports: run gnbd_export to see why\n", stderr);
+	for (size_t i = 0; a && i < a->n_exports; i++) {
+		const Hawser__GnbdExport *e = a->exports[i];
 
-		if (json_unpack(e, "{s:s, s:s, s:I}", "name", &name, "path", &path, "sectors", &sectors) < 0 ||
-			!is_larger(path, sectors))
+		if (!is_larger(e->path, e->sectors))
 			continue;
-		fprintf(stderr, "dlm_tool: %s is larger than its export: run 'gnbd_export --resize %s' first\n", path, name);
+		fprintf(stderr, "dlm_tool: %s is larger than its export: run 'gnbd_export --resize %s' first\n", e->path, e->name);
 		ok = false;
 	}
-	json_decref(all);
-	clu_buf_free(&out);
+	if (a)
+		hawser__gnbd_answer__free_unpacked(a, NULL);
 	return ok;
 }
 

@@ -4,6 +4,7 @@
 
 #include "ccs_tool.h"
 #include "clu_stdout.h"
+#include "clu_usage.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -13,7 +14,7 @@ static const struct command {
 	int (*run)(int argc, char **argv);
 	const char *args, *help;
 } commands[] = {
-	{ "update", NULL, "[-L] FILE", "spread a new version to all nodes" },	/* takes -verbose */
+	{ "update", NULL, "[-L] FILE", "spread a new version to all nodes" }, /* takes -verbose */
 	{ "upgrade", ccs_tool_upgrade, "LOCATION", "print an archive of GFS 6.0 as cluster.conf" },
 	{ "edit", ccs_tool_edit, "[-y]", "change what is in force in an editor, and spread it" },
 	{ "diff", ccs_tool_diff, "[--json] [OLD] NEW", "what changes, and what would stop, start or move" },
@@ -50,22 +51,39 @@ static const struct command {
 	{ "lsservice", ccs_tool_rmlist, "[-c FILE] [--json]", "... the services ..." },
 	{ "lsfdomains", ccs_tool_rmlist, "[-c FILE] [--json]", "... and the failover domains" },
 	{ "effective", ccs_tool_effective, "[-c FILE] [--json]", "every value in force, and where it comes from" },
-	{ "query", ccs_tool_query, "XPATH", "print one value of the configuration in force" },
+	{ "query", ccs_tool_query, "[-n] XPATH", "print one value of the configuration in force" },
 };
 
-static void usage(FILE *f)
+static const struct clu_usage options = {
+	.head = "\nOptions:\n",
+	.tail = "\nEach command has options of its own: ccs_tool COMMAND --help\n",
+	.column = 17,
+	.quiet = true,
+	.options = {
+		{ 'v', false, "verbose", "", "update: say what is done; also -verbose" },
+		{ 'h', true, "help", "", "this text" },
+		{ 'V', true, "version", "", "the version" },
+	},
+};
+
+static int usage(void)
 {
-	fputs("Usage: ccs_tool [options] COMMAND [arguments]\n\nCommands:\n", f);
+	puts("Usage: ccs_tool [options] COMMAND [arguments]\n\nCommands:");
 	for (unsigned i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
-		fprintf(f, "  %-10s %-24s %s\n", commands[i].name, commands[i].args, commands[i].help);
-	fputs("\nOptions:\n"
-		"  -verbose      update: say what is done\n"
-		"  -L, --lax     behind update: what has no effect is only warned of\n"
-		"  --dry-run     behind update, add..., del... or maintenance: show what it would do, and change nothing\n"
-		"  --wait        behind a command that spreads a version: exit with 2 unless every member and service has it\n"
-		"  --force       behind a command that spreads a version: even if the members lose quorum, or one lacks the key\n"
-		"  -h, --help    this text\n"
-		"  -V, --version the version\n", f);
+		printf("  %-10s %-24s %s\n", commands[i].name, commands[i].args, commands[i].help);
+	clu_usage_print(&options);
+	return 0;
+}
+
+/* One word before the command. It leaves getopt_long() ready for the command. */
+static int read_option(char *program, char *word)
+{
+	const struct clu_getopt_spec spec = clu_usage_spec(&options);
+	char *words[] = { program, word, NULL };
+	const int c = getopt_long_only(2, words, spec.letters, spec.longs, NULL);
+
+	optind = 1;
+	return c;
 }
 
 int main(int argc, char **argv)
@@ -75,23 +93,22 @@ int main(int argc, char **argv)
 
 	clu_stdout_watch("ccs_tool");
 	for (; i < argc && argv[i][0] == '-'; i++) {
-		if (!strcmp(argv[i], "-verbose") || !strcmp(argv[i], "--verbose")) {
+		switch (read_option(argv[0], argv[i])) {
+		case 'v':
 			verbose = true;
-		} else if (!strcmp(argv[i], "-h") || !strcmp(argv[i], "--help")) {
-			usage(stdout);
-			return 0;
-		} else if (!strcmp(argv[i], "-V") || !strcmp(argv[i], "--version")) {
+			break;
+		case 'h':
+			return usage();
+		case 'V':
 			puts("ccs_tool (hawser) " PACKAGE_VERSION);
 			return 0;
-		} else {
+		default:
 			fprintf(stderr, "ccs_tool: unknown option %s\nTry 'ccs_tool help' for help.\n", argv[i]);
 			return 1;
 		}
 	}
-	if (i == argc || !strcmp(argv[i], "help")) {
-		usage(stdout);
-		return 0;
-	}
+	if (i == argc || !strcmp(argv[i], "help"))
+		return usage();
 	if (!strcmp(argv[i], "update"))
 		return ccs_tool_update(argc - i, argv + i, verbose);
 	for (unsigned k = 0; k < sizeof(commands) / sizeof(commands[0]); k++)

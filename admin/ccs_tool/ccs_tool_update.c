@@ -352,20 +352,27 @@ int ccs_tool_update(int argc, char **argv, bool verbose)
 	return 1;
 }
 
+static bool is_expression(const char *word)
+{
+	return word && *word == '-' && strpbrk(word, "/(0123456789");
+}
+
 int ccs_tool_query(int argc, char **argv)
 {
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool query [-n] XPATH\n"
+		"Prints the first match in the configuration in force.\n",
+		{ 'n', true, "", "", "allow only a simple path" }, CCS_OPTION_HELP);
 	char *value = NULL;
-	int desc, r;
+	int c = -1, desc, r;
 
-	if (argc == 3 && !strcmp(argv[1], "-n")) {
-		argv++;
-		argc--;
-	} else {
-		fullxpath = 1;
-	}
-	if (argc != 2) {
-		fputs("Usage: ccs_tool query [-n] XPATH\n", stderr);
-		return 1;
+	fullxpath = 1;
+	/* An expression may begin with a minus sign. */
+	while (!is_expression(argv[optind]) && (c = ccs_tool_getopt(&usage, argc, argv, "")) == 'n')
+		fullxpath = 0;
+	if (c == 'h' || c == '?' || argc - optind != 1) {
+		clu_usage_write(c == 'h' ? stdout : stderr, &usage);
+		return c != 'h';
 	}
 	desc = ccs_force_connect(NULL, 0);
 	if (desc < 0) {
@@ -376,7 +383,7 @@ int ccs_tool_query(int argc, char **argv)
 		clu_buf_free(&text);
 		return 1;
 	}
-	r = ccs_get(desc, argv[1], &value);
+	r = ccs_get(desc, argv[optind], &value);
 	if (r < 0)
 		fprintf(stderr, "Query failed: %s\n", strerror(-r));
 	else

@@ -12,6 +12,7 @@
 #include "ccs_old.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_tool_options.h"
 #include "clu_args.h"
 
 /* A key that can stand as an attribute; what cannot is said. */
@@ -135,24 +136,34 @@ static int read_archive(const char *location, struct clu_buf *ret)
 
 int ccs_tool_upgrade(int argc, char **argv)
 {
+	static const struct clu_usage usage = CCS_USAGE(
+		"Usage: ccs_tool upgrade LOCATION\n"
+		"Prints an archive of GFS 6.0, in a file or on a device, as cluster.conf.\n",
+		CCS_OPTION_HELP);
 	static const char *const names[] = { "cluster.ccs", "nodes.ccs", "fence.ccs" };
 	struct ccs_old *part[3] = { NULL };
 	struct clu_buf archive = CLU_BUF_INIT, why = CLU_BUF_INIT;
 	struct ccs_doc d = CCS_DOC_INIT;
+	/* COMPAT: the name of a file may begin with a dash. */
+	const int c = argc > 1 && !access(argv[1], F_OK) ? -1 : ccs_tool_getopt(&usage, argc, argv, "");
 	int r;
 
-	if (argc < 2) {
+	if (c >= 0) {
+		clu_usage_write(c == 'h' ? stdout : stderr, &usage);
+		return c != 'h';
+	}
+	if (optind == argc) {
 		fputs("Too few arguments.\nTry 'ccs_tool help' for help.\n", stderr);
 		return 1;
 	}
-	clu_args_end(argc, argv, 2);
-	r = read_archive(argv[1], &archive);
+	clu_args_end(argc, argv, optind + 1);
+	r = read_archive(argv[optind], &archive);
 	for (unsigned i = 0; i < 3 && r == 0; i++) {
 		r = ccs_old_parse(&archive, names[i], &part[i], &why);
 		if (r == -ENOENT)
-			(void)ccs_fail("%s is no archive of GFS 6.0: there is no %s in it", argv[1], names[i]);
+			(void)ccs_fail("%s is no archive of GFS 6.0: there is no %s in it", argv[optind], names[i]);
 		else if (r < 0)
-			(void)ccs_fail("%s: %s", argv[1], why.len ? clu_buf_text(&why) : strerror(-r));
+			(void)ccs_fail("%s: %s", argv[optind], why.len ? clu_buf_text(&why) : strerror(-r));
 	}
 	if (r == 0)
 		r = build(part[0], part[1], part[2], &d);

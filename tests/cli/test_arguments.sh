@@ -72,6 +72,9 @@ done <<X
 1|$both|ccs_tool update --wait --dry-run $f
 1|Too many|ccs_tool update $f b
 1|Usage|ccs_tool query a b
+1|Usage|ccs_tool query -x a
+1|Usage|ccs_tool upgrade -x
+1|not compatible|gnbd_export --properties a --json
 255|not understood|ccs_config_validate $f b
 255|$twice|ccs_config_validate -t a -t b
 1|Usage|ccs_config_dump b

@@ -26,6 +26,8 @@ offers cman_tool join -- --wait --timeout --make-key
 offers ccs_tool "" "" update lsnode addnode addnodeids create upgrade edit diff history rollback effective backup restore
 offers ccs_tool update - -L --lax --dry-run --force --wait
 offers ccs_tool create - --nodes --fence --persistent --configfile
+offers ccs_tool query - -n --help
+offers ccs_tool upgrade - --help
 offers ccs_tool diff - --json
 offers ccs_tool history - --json
 offers ccs_tool "addnode -n 3" - --no_ccs --wait
@@ -46,7 +48,7 @@ offers mkqdisk "" - -L -c -l -f --json
 offers mkqdisk "-c" "$HAWSER_SRCDIR/conf/cl" "$HAWSER_SRCDIR/conf/cluster.rng"
 offers qdiskd "" - -f -Q --no-watchdog
 offers gnbd_serv "" - -n -p --psk-file
-offers gnbd_export "" - -e -d --allow --json
+offers gnbd_export "" - -e -d --allow --json --properties
 offers gnbd_import "" - -i -r --psk-file
 # The script finds its libraries only when it is installed.
 hawser-postgres() {

@@ -28,6 +28,7 @@ offers ccs_tool update - -L --lax --dry-run --force --wait
 offers ccs_tool create - --nodes --fence --persistent --configfile
 offers ccs_tool query - -n --help
 offers ccs_tool upgrade - --help
+[ "${#COMPREPLY[@]}" = 2 ] || { echo "FAILED: ccs_tool upgrade has only its help (but: ${COMPREPLY[*]})"; status=1; }
 offers ccs_tool diff - --json
 offers ccs_tool history - --json
 offers ccs_tool "addnode -n 3" - --no_ccs --wait

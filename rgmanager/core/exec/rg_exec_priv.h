@@ -130,7 +130,6 @@ void rg_look_step_failed(struct rg_svc *s, const struct rg_step *st, const struc
 void rg_look_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
-struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id); /* NULL: none; root may be NULL */
 bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i); /* it has started it here too */
 /* Another service runs the same program here, under another name. */
 bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);

@@ -44,13 +44,19 @@ static enum rg_ruling protect_mountpoint(struct rg *rg, struct rg_svc *s, const 
 	return RG_STEP_FAILS;
 }
 
-/* The resource was never started as a part of this service, which may be removed again. The service that has it stops it. */
+/* Of a service that holds nothing here: it was removed again, another one runs the resource, or an update has taken that. */
+static bool is_not_its_own(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
+{
+	if (s->local->op.first_stop)
+		return s->gone || rg_runs_for_other(rg, s, i);
+	return s->local->inited && !s->gone && i->identity && !rg_names_identity(s->policy, true, i->identity, NULL);
+}
+
+/* The resource was never started as a part of this service. The service that has it stops it. */
 static enum rg_ruling protect_holder(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
-	bool is_new_here = s->local->op.first_stop && !rg_may_hold_tree(s->local);
-
 	if (st->kind == RG_STEP_STOP && st->inst->state == RG_I_STOPPED &&
-		(rg_is_held_by_former(rg, s, st->inst) || (is_new_here && (s->gone || rg_runs_for_other(rg, s, st->inst)))))
+		(rg_is_held_by_former(rg, s, st->inst) || (!rg_may_hold_tree(s->local) && is_not_its_own(rg, s, st->inst))))
 		return RG_STEP_IS_SKIPPED;
 	return RG_STEP_RUNS;
 }

@@ -368,6 +368,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 		return;
 	}
 	l->stop_failed = l->op.failed;
+	rg->claims_checked = l->stop_failed ? 0 : rg->claims_checked; /* its tree may be a former one */
 	l->excused = s->lenient;
 	if (!l->op.failed)
 		l->active = l->inherited = l->init_failed = l->never_started = false;

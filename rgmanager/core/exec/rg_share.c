@@ -60,23 +60,18 @@ static uint64_t key_bits(const struct rg_inst *i)
 	return bit << i->key_hash % 63 | bit << i->key_hash / 63 % 63 | bit << i->key_hash / (63 * 63) % 63;
 }
 
-static uint64_t mount_bit(const struct rg_inst *i)
-{
-	return i->mountpoint ? MOUNT_BIT : 0;
-}
-
 uint64_t rg_share_bits(struct rg_inst *tree)
 {
 	uint64_t bits = 0;
 
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
-		bits |= key_bits(i) | mount_bit(i);
+		bits |= key_bits(i) | (i->mountpoint ? MOUNT_BIT : 0);
 	return bits;
 }
 
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 {
-	const uint64_t key = key_bits(i), mount = mount_bit(i);
+	const uint64_t key = key_bits(i), mount = i->mountpoint ? MOUNT_BIT : 0;
 	unsigned n = 0;
 
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {

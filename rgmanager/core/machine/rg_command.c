@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* An operator's command, as every member applies it at the same point of the order. */
 #include <stdio.h>
-#include <string.h>
 
 #include "rg_machine_priv.h"
 

@@ -40,7 +40,8 @@ static void defer_failback(const struct rg_cluster *c, struct rg_svc *s, uint32_
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes && s->policy->contested && !s->req_verb && s->want != RG_W_RESTART; i++)
-		defer_failback(&rg->cluster, s, rg->cluster.nodes[i].nodeid);
+		if (s->want != RG_W_RELOCATE || node != s->home) /* a move that has come back would be repeated without end */
+			defer_failback(&rg->cluster, s, rg->cluster.nodes[i].nodeid);
 	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));

@@ -4,7 +4,6 @@
  * one. Whether an agent can do that only its node knows; when it cannot, the guest is stopped and started as any service.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "rg_machine_priv.h"
 

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Why a service goes where it goes, as a sentence for people. */
-#include <string.h>
-
 #include "rg_domain.h"
 
 struct place_set {

@@ -47,7 +47,11 @@ void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct 
 	if (!c->claims.n || !s->policy || !rg_has(c, RG_F_ANSWERS))
 		return;
 	for (unsigned i = 0; i < c->n_nodes; i++) {
-		if (places[i].nodeid != s->owner && rg_lasting_claim(c, rg_claim_against(c, s, places[i].nodeid)))
+		const struct rg_entry *e = rg_lasting_claim(c, rg_claim_against(c, s, places[i].nodeid));
+
+		if (e && places[i].nodeid != s->owner && s->state == RG_STARTED)
+			rg_place_exclude(&places[i], RG_HELD, e->svc);
+		else if (e && places[i].nodeid != s->owner)
 			why[i] = "its start there would wait for the stop of a resource";
 	}
 	(void)rg_place_avoid(c, s, places, RG_LESS_ABLE, why);

@@ -59,6 +59,8 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
 	s = rg_svc_find(&rg->cluster, q->svc);
+	if (s && s->planned && q->res_id && s->local->tree && !rg_tree_find_resource(s->local->tree, q->res_id))
+		return rg_cluster_holds(rg, q->res_id); /* a waiting update adds it, so a move of s would not stop it */
 	if (s && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
 		return true;
 	return q->res_id && rg_cluster_holds(rg, q->res_id);

@@ -5,8 +5,6 @@
  * keeps for each service the record that has seen more time with quorum.
  */
 #include <errno.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "clu_state_file.h"
 #include "rg_report_priv.h"

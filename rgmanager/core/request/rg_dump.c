@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The state for people: a dump, and what clustat shows. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "rg_request_priv.h"
 #include "rg_v7.h"

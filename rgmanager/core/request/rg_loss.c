@@ -5,7 +5,6 @@
  */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "rg_preflight.h"
 #include "rg_request_priv.h"

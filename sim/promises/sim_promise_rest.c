@@ -388,7 +388,8 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (s->state != RG_STARTED || !d || !d->n_nodes)
 		return;
 	/* Elsewhere it would start by the definition that was refused, or leave a frozen service without its storage. */
-	if (!is_allowed(d, s->owner) && nodes_with_room(w, rg, s) && !rg_refusal(s) && !rg_frozen_dependent(&rg->cluster, s))
+	if (!is_allowed(d, s->owner) && nodes_with_room(w, rg, s) & ~nodes_claimed(w, rg, s) && !rg_refusal(s) &&
+		!rg_frozen_dependent(&rg->cluster, s))
 		sim_fail(w, "S7: %s runs outside of its restricted failover domain", s->name);
 	/* A failover domain that changes moves nothing else by itself. */
 	if (w->rm_changed)

@@ -100,7 +100,7 @@ static bool can_be_fenced(struct clu_conf *conf, const char *node)
 	struct fence_plan *plan = NULL;
 	bool can = false;
 
-	if (fence_plan_build(conf, node, FENCE_PLAN_FENCE, 1, &plan) < 0)
+	if (fence_plan_make(conf, node, &(struct fence_plan_options){ .kind = FENCE_PLAN_FENCE, .timeout_s = 1 }, &plan) < 0)
 		return false;
 	for (unsigned i = 0; i < plan->n_methods; i++)
 		can = can || method_works(&plan->methods[i]);

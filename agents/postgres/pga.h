@@ -114,6 +114,7 @@ struct pga_command {
 	const char *const *argv;
 	unsigned seconds;
 	bool as_root;
+	bool is_hook; /* the site's command: a stack trace may follow its error */
 	const char *folder;
 	struct clu_buf *out;
 	bool (*may_go_on)(struct pga *a, const void *context); /* asked ten times a second */

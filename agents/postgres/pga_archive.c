@@ -196,6 +196,18 @@ bool pga_archive_resume(struct pga *a)
 }
 
 /*
+ * The server gives %p relative to the data folder, and commands rely on that: pgBackRest reads archive_status only by a path
+ * that begins there. No such path is known if the data folder is a link.
+ */
+static const char *path_for_command(const struct pga *a, const char *path, char ret[PATH_MAX])
+{
+	const char *slash = strrchr(a->data, '/');
+
+	pga_format(ret, "..%s", path + (slash ? slash - a->data : 0));
+	return pga_exists(TEXT("%s/%s", a->data, ret)) ? ret : path;
+}
+
+/*
  * Both nodes may hold the file. Many commands refuse one that the archive has, and the others overwrite it. So the archive is
  * asked first. It may have the file's beginning, from a command that was killed.
  */
@@ -203,19 +215,21 @@ static bool deliver(struct pga *a, const char *archive, const char *restore, con
 {
 	const char *path = TEXT(SPOOL "/%s", a->data, name), *fetched = TEXT(FETCHED, a->data);
 	const struct pga_command how = { .seconds = COMMAND_S, .folder = a->data };
+	char relative[PATH_MAX];
+	const char *given = path_for_command(a, path, relative);
 	struct stat own, theirs;
 
 	if (stat(path, &own) < 0)
 		return true;
 	if (!*restore)
-		return pga_run_hook(a, how, archive, name, path) || pga_fail(a, "restore_command would find those; %s", a->why);
+		return pga_run_hook(a, how, archive, name, given) || pga_fail(a, "remove those that the archive has, or repair it: %s", a->why);
 	if (pga_run_hook(a, how, restore, name, fetched) && stat(fetched, &theirs) == 0) {
 		if (!pga_run(a, COMMAND_S, ARGV("cmp", "-s", "-n", TEXT("%jd", (intmax_t)theirs.st_size), path, fetched), NULL))
-			return pga_fail(a, "it has another %s", name);
+			return pga_fail(a, "the archive has another %s: remove the wrong one", name);
 		if (theirs.st_size == own.st_size)
 			return true;
 	}
-	return pga_run_hook(a, how, archive, name, path);
+	return pga_run_hook(a, how, archive, name, given);
 }
 
 static bool archive_file(struct pga *a, const char *archive, const char *restore, const char *name)
@@ -241,8 +255,12 @@ static bool archive_spool(struct pga *a)
 	for (int i = 0; i < status.n; i++) {
 		if (!is_ready(status.entry[i], name) || archive_file(a, archive.data, clu_buf_text(&restore), name))
 			continue;
+		const char *why = TEXT("%s", a->why);
+
 		ok = false;
-		if (!pga_set_flag(a, "archive-error", a->why))
+		if (!pga_has_flag(a, "archive-error"))
+			pga_log(a, TEXT("archive_command fails for %s: %s", name, why));
+		if (!pga_set_flag(a, "archive-error", why))
 			break;
 	}
 	return ok;
@@ -252,6 +270,9 @@ bool pga_archive(struct pga *a)
 {
 	PGA_SESSION(s);
 
+	/* pgBackRest has one queue for asynchronous work. Each of its users would discard the other's results. */
+	if (setenv("PGBACKREST_ARCHIVE_ASYNC", "n", 1) < 0)
+		return pga_fail(a, "out of memory");
 	for (unsigned failures = 0; has_work(a);) {
 		bool spooled = spool_inherited(a);
 
@@ -273,8 +294,7 @@ void pga_archive_review(struct pga_session *s)
 	PGA_BUF(error);
 
 	if (spooled && *pga_read(TEXT("%s/archive-error", a->state), &error))
-		pga_warn("archive_command fails for %u WAL files in " SPOOL ": repair it, or remove those that the archive has (%s)",
-			spooled, a->data, error.data);
+		pga_warn("archive_command fails for %u WAL files in " SPOOL ": %s", spooled, a->data, error.data);
 	else if (spooled && stat(TEXT(SPOOL "/archive_status", a->data), &st) == 0 && time(NULL) > st.st_mtime + PATIENCE_S)
 		pga_warn("%u WAL files in " SPOOL " wait for archive_command", spooled, a->data);
 	if (!pga_ask(s, "SELECT pg_is_in_recovery() AND current_setting('archive_mode') = 'on', "

@@ -13,6 +13,7 @@
 
 #define TICK_MS 100
 #define REASON_BYTES 600
+#define OUTPUT_BYTES (1 << 20)
 
 uint64_t pga_now(void)
 {
@@ -160,10 +161,13 @@ int pga_execute(struct pga *a, const struct pga_command *c)
 	else
 		code = supervise(a, c, pid);
 	if (code >= 0 && c->out)
-		read_end(out, 1 << 20, c->out);
+		read_end(out, OUTPUT_BYTES, c->out);
 	if (code > 0) {
-		read_end(err, REASON_BYTES, &reason);
-		pga_fail(a, "%s", reason.len ? reason.data : TEXT("exit code %d", code));
+		read_end(err, c->is_hook ? OUTPUT_BYTES : REASON_BYTES, &reason);
+		if (!reason.len)
+			pga_fail(a, "exit code %d", code);
+		else
+			pga_fail(a, "%.*s", REASON_BYTES, c->is_hook ? pga_failure_text(reason.data, REASON_BYTES) : reason.data);
 	}
 	close(out);
 	close(err);
@@ -181,6 +185,7 @@ bool pga_run_hook(struct pga *a, struct pga_command how, const char *command, co
 
 	clu_buf_str(&script, "eval ");
 	pga_command_word(command, &script);
+	how.is_hook = true;
 	how.argv = ARGV("sh", "-c", script.data, "sh", file, path, "000000000000000000000000");
 	return script.error ? pga_fail(a, "out of memory") : pga_execute(a, &how) == 0;
 }

@@ -61,6 +61,16 @@ def test_the_first_copy_comes_from_the_backup(copies):
     assert "restored by hawser.clone_command" in log and "copied from" not in log
 
 
+@pytest.fixture(name="archiver", params=["", "archive-async=y", "archive-push-queue-max=1GB"])
+def an_option_of_pgbackrest(copies, request):
+    for copy in copies:
+        sh(copy.node, f"install -d -o postgres /var/spool/pgbackrest; echo {request.param} >>/etc/pgbackrest.conf")
+    yield
+    for copy in copies:
+        sh(copy.node, "sed -i /^archive-/d /etc/pgbackrest.conf")
+
+
+@pytest.mark.usefixtures("archiver")
 def test_a_recovery_crosses_a_switchover_and_a_lost_primary(repository, pair):
     first, second = pair
     sh(first.node, "touch /run/away")

@@ -36,6 +36,8 @@ void pga_conf_edit(const char *old, const struct pga_setting *settings, struct c
 void pga_command_word(const char *command, struct clu_buf *ret);
 /* The rest of pg_controldata's output, from the value with this label; "" if there is none. */
 const char *pga_control_value(const char *output, const char *label);
+/* The part of a program's output that says why it failed: from the first line that names an error, else its last `most` bytes. */
+const char *pga_failure_text(const char *output, size_t most);
 /* Does this entry of a data folder belong to the node, and not to the database? */
 bool pga_is_node_file(const char *name);
 

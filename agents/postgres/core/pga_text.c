@@ -107,6 +107,25 @@ const char *pga_control_value(const char *output, const char *label)
 	return "";
 }
 
+const char *pga_failure_text(const char *output, size_t most)
+{
+	static const char *const marks[] = { "ERROR:", "FATAL:", "PANIC:", "ASSERT:", "error:", "fatal:" };
+	const char *first = NULL;
+	size_t len = strlen(output);
+
+	for (size_t i = 0; i < PGA_COUNT(marks); i++) {
+		const char *at = strstr(output, marks[i]);
+
+		if (at && (!first || at < first))
+			first = at;
+	}
+	if (!first)
+		return output + (len > most ? len - most : 0);
+	while (first > output && first[-1] != '\n')
+		first--;
+	return first;
+}
+
 /* PG_VERSION tells which programs an empty copy needs. */
 bool pga_is_node_file(const char *name)
 {

@@ -73,6 +73,14 @@ static void control_data_may_lack_a_value(void **state)
 	assert_string_equal(pga_control_value("WARNING", "state"), "");
 }
 
+static void a_failure_is_told_from_its_first_error(void **state)
+{
+	assert_string_equal(pga_failure_text("INFO: begin\nP00 ASSERT: path\ntrace\nERROR: end", 4), "P00 ASSERT: path\ntrace\nERROR: end");
+	assert_string_equal(pga_failure_text("tool: error: full", 4), "tool: error: full");
+	assert_string_equal(pga_failure_text("copying\nfull", 4), "full");
+	assert_string_equal(pga_failure_text("no", 4), "no");
+}
+
 static void a_node_keeps_its_configuration_and_keys(void **state)
 {
 	assert_true(pga_is_node_file("pg_hba.conf") && pga_is_node_file("conf.d") && pga_is_node_file("server.key"));
@@ -227,6 +235,7 @@ int main(void)
 		cmocka_unit_test(an_edit_replaces_each_spelling_and_nothing_else),
 		cmocka_unit_test(placeholders_work_inside_quotes),
 		cmocka_unit_test(control_data_may_lack_a_value),
+		cmocka_unit_test(a_failure_is_told_from_its_first_error),
 		cmocka_unit_test(a_node_keeps_its_configuration_and_keys),
 		cmocka_unit_test(positions_and_files_of_the_wal),
 		cmocka_unit_test(only_a_record_that_leaves_its_page_is_torn),

@@ -253,6 +253,7 @@ struct pga_source {
 
 bool pga_source_locate(struct pga *a, struct pga_session *local, struct pga_source *ret); /* local may be NULL */
 bool pga_source_connect(struct pga *a, const struct pga_source *from, struct pga_session *s, unsigned seconds);
+bool pga_source_history(struct pga_session *primary, struct pga_history *ret); /* its history file is the result of the session */
 bool pga_examine(struct pga *a, struct pga_source *ret);
 bool pga_attach(struct pga *a, const struct pga_source *from);
 

@@ -84,6 +84,16 @@ static bool identify(struct pga_session *s, struct pga_history *ret)
 	return true;
 }
 
+static bool read_history(struct pga_session *s, uint32_t timeline)
+{
+	return pga_ask(s, TEXT("SELECT encode(pg_read_binary_file('pg_wal/%08X.history', 0, 10000000, true), 'escape')", timeline));
+}
+
+bool pga_source_history(struct pga_session *primary, struct pga_history *ret)
+{
+	return identify(primary, ret) && read_history(primary, ret->timeline);
+}
+
 /* The bytes before lsn: a row for each timeline that has this segment, the newest first. */
 static bool read_tails(struct pga_session *s, uint64_t lsn, uint64_t segment_size)
 {
@@ -142,7 +152,7 @@ static bool compare(struct pga_session *own, struct pga_session *primary, struct
 	c->has_segment = pga_rows(primary) > 0;
 	for (int row = 0; row < pga_rows(primary); row++)
 		c->same_tail |= !strcmp(pga_value(primary, row, 0), pga_value(own, 0, 0));
-	if (!pga_ask(primary, TEXT("SELECT encode(pg_read_binary_file('pg_wal/%08X.history', 0, 10000000, true), 'escape')", c->primary.timeline)))
+	if (!read_history(primary, c->primary.timeline))
 		return false;
 	c->fork = pga_fork_point(pga_value(primary, 0, 0), c->own.timeline);
 	return look_for_fork(primary, segment, c);

@@ -159,6 +159,30 @@ def test_a_standby_fetches_what_the_primary_has_removed(repository, pair):
     assert "5" in standby.rows() and standby.folder() == folder
 
 
+def test_the_guides_restore_to_a_time_before_the_last_backup(repository, pair):
+    primary, standby = pair
+    as_postgres(primary, f"{BACKREST} --type=full backup")
+    wanted = os.readlink(repository + "/backup/main/latest")
+    primary.sql("SELECT pg_create_restore_point('wanted')")
+    primary.write(11)
+    as_postgres(primary, f"{BACKREST} --type=full backup")
+    for copy in pair:
+        copy.do("stop")
+    as_postgres(primary, f"{BACKREST} --delta --set={wanted} --type=name --target=wanted --target-action=promote restore")
+    sh(primary.node, f"sed -i /^synchronous_standby_names/d {DATA}/postgresql.auto.conf")
+    sh(primary.node, "pg_ctlcluster %s start" % lab_postgres.CLUSTER.replace("/", " "))
+    wait_for(lambda: primary.sql("SELECT pg_is_in_recovery()") == "f", "the recovery", SLOW, 1)
+    primary.write(12)
+    primary.do("start")
+    primary.do("promote", accept_loss=1)
+    lab_postgres.prepare(standby.node, "standby")
+    kept = standby.kept()
+    standby.do("start")
+    standby.follow(primary)
+    assert {"11", "12"} & set(standby.rows()) == {"12"} and standby.kept() == kept
+    assert "take a new backup" in sh(standby.node, "cat /run/hawser-resources/*/job.log")
+
+
 def test_a_major_upgrade_and_then_a_switchover_with_a_logical_slot(pair):
     pair[0].write(6)
     version, = {int(lab_postgres.add_next_version(copy.node)) for copy in pair}

@@ -85,6 +85,8 @@ struct pga_replay {
 bool pga_replay_stalls(struct pga_replay *r, const char *title, bool sleeps);
 uint64_t pga_lsn_parse(const char *text); /* 0: it is none */
 uint64_t pga_fork_point(const char *history_file, uint32_t timeline);
+/* Does the primary's WAL lead through the record at backup->lsn? history_file: that of the primary's timeline. */
+bool pga_is_ancestor(const struct pga_history *backup, const struct pga_history *primary, const char *history_file);
 void pga_segment_name(uint32_t timeline, uint64_t lsn, uint64_t segment_size, char ret[25]);
 bool pga_is_segment(const char *name);
 uint64_t pga_next_record(uint64_t end, uint64_t page_size, uint64_t segment_size); /* skips a page's header */

@@ -29,6 +29,11 @@ uint64_t pga_fork_point(const char *history_file, uint32_t timeline)
 	return 0;
 }
 
+bool pga_is_ancestor(const struct pga_history *backup, const struct pga_history *primary, const char *history_file)
+{
+	return backup->lsn < (backup->timeline == primary->timeline ? primary->lsn : pga_fork_point(history_file, backup->timeline));
+}
+
 void pga_segment_name(uint32_t timeline, uint64_t lsn, uint64_t segment_size, char ret[25])
 {
 	snprintf(ret, 25, "%08X%08X%08X", timeline, (uint32_t)(lsn >> 32), (uint32_t)((lsn & UINT32_MAX) / segment_size));

@@ -103,6 +103,17 @@ static void positions_and_files_of_the_wal(void **state)
 	assert_int_equal(pga_next_record(SEGMENT, PAGE, SEGMENT), SEGMENT + 40);
 }
 
+static bool is_ancestor(uint32_t timeline, uint64_t lsn)
+{
+	return pga_is_ancestor(&(struct pga_history){ 7, timeline, lsn }, &(struct pga_history){ 7, 5, 0x90 }, "1\t0/30\n3\t0/50\n");
+}
+
+static void a_backup_of_an_abandoned_branch_is_no_ancestor(void **state)
+{
+	assert_true(is_ancestor(1, 0x28) && is_ancestor(3, 0x48) && is_ancestor(5, 0x88));
+	assert_false(is_ancestor(3, 0x50) || is_ancestor(2, 0x40) || is_ancestor(5, 0x98) || is_ancestor(6, 0x60));
+}
+
 static bool is_torn(uint64_t lsn, uint32_t length, uint64_t previous)
 {
 	uint8_t head[PGA_RECORD_HEAD] = { 0 };
@@ -238,6 +249,7 @@ int main(void)
 		cmocka_unit_test(a_failure_is_told_from_its_first_error),
 		cmocka_unit_test(a_node_keeps_its_configuration_and_keys),
 		cmocka_unit_test(positions_and_files_of_the_wal),
+		cmocka_unit_test(a_backup_of_an_abandoned_branch_is_no_ancestor),
 		cmocka_unit_test(only_a_record_that_leaves_its_page_is_torn),
 		cmocka_unit_test(each_history_gets_the_mildest_repair),
 		cmocka_unit_test(commits_wait_for_all_standbys),

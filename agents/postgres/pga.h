@@ -31,6 +31,7 @@
 #define PGA_LISTING(name, folder) __attribute__((cleanup(pga_listing_free))) struct pga_listing name = pga_list(folder)
 /* A formatted text that lives to the end of the enclosing block. */
 #define TEXT(...) pga_format((char[PATH_MAX]){ 0 }, __VA_ARGS__)
+#define SERVER_LOG(a) pga_server_log(a, (char[PATH_MAX]){ 0 })
 #define ARGV(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 #define PGA_LONG_S (7 * 86400) /* for work that grows with the database */
@@ -52,6 +53,7 @@ enum pga_exit {
 struct pga {
 	const char *program, *script, *instance;
 	const char *config, *data, *bin, *passfile;
+	const char *log; /* the server's standard error */
 	const char *run; /* the script's folder, which exists while the server runs */
 	char state[PATH_MAX]; /* root's folder, which exists between start and stop */
 	char conf[PATH_MAX]; /* the user's folder in it */
@@ -194,6 +196,7 @@ bool pga_script(struct pga *a, const char *verb);
 bool pga_site_setting(struct pga *a, const char *name, struct clu_buf *ret); /* by the files; needs no server */
 bool pga_control_data(struct pga *a, struct clu_buf *ret);
 bool pga_postmaster(const struct pga *a, struct pga_process *ret);
+const char *pga_server_log(const struct pga *a, char ret[PATH_MAX]); /* the file that it writes now */
 bool pga_is_standby(const struct pga *a);
 bool pga_check_setup(struct pga *a);
 bool pga_launch(struct pga *a, const char *limits, bool may_lack_wal);

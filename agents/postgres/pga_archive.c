@@ -306,5 +306,5 @@ void pga_archive_review(struct pga_session *s)
 	if (pga_is_true(s, 0, 0))
 		pga_warn("this former primary has not archived %s WAL files: archive those that pg_wal/archive_status marks as ready", pga_value(s, 0, 2));
 	else if (pga_is_true(s, 0, 1))
-		pga_warn("the archiver fails or hangs, and %s WAL files wait: see the server's log", pga_value(s, 0, 2));
+		pga_warn("the archiver fails or hangs, and %s WAL files wait: see %s", pga_value(s, 0, 2), SERVER_LOG(a));
 }

@@ -109,8 +109,8 @@ static const char *first_error(struct pga_session *s)
 static bool read_back(struct pga_session *s, const char *name, const char *value)
 {
 	return pga_await(s, TEXT("current_setting('%s') = '%s'", name, value)) ||
-	       pga_fail(s->agent, "the server has not taken the new %s (%s): remove it from postmaster_options, and see the server's log",
-		       name, s->agent->why);
+	       pga_fail(s->agent, "the server has not taken the new %s (%s): remove it from postmaster_options, and see %s", name,
+		       s->agent->why, SERVER_LOG(s->agent));
 }
 
 bool pga_conf_apply(struct pga_session *s, const char *awaited, const struct pga_setting *role)

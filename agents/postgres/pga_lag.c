@@ -40,7 +40,7 @@ bool pga_allow_lag(struct pga_session *s)
 				   a->policy.max_lag, clu_buf_text(&names), a->program, name)) &&
 		pga_await(s, TEXT("EXISTS (SELECT FROM pg_stat_replication WHERE application_name = '%s' AND sync_state = 'sync')", name)))
 		return true;
-	return pga_fail(a, "the process that bounds the lag does not start: %s; see the server's log", a->why);
+	return pga_fail(a, "the process that bounds the lag does not start: %s; see %s", a->why, SERVER_LOG(a));
 }
 
 static bool confirm(PGconn *stream, uint64_t lsn)

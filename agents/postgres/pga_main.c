@@ -77,6 +77,7 @@ static void read_environment(struct pga *a)
 	a->data = variable("HAWSER_PG_DATA", "");
 	a->bin = variable("HAWSER_PG_BIN", "");
 	a->passfile = variable("HAWSER_PG_PASSFILE", "");
+	a->log = variable("HAWSER_PG_LOG", "");
 	a->run = variable("HAWSER_PG_RUN", "");
 	a->user = variable("OCF_RESKEY_postmaster_user", "postgres");
 	a->node = variable(RGMANAGER "node", "");

@@ -20,9 +20,6 @@ static const char *const dangers[] = {
 	"SELECT format('%s:%s: %s; the server would not start again: correct that line', current_setting('hba_file'), line_number, "
 	"error) FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL",
 
-	"SELECT 'the replay of WAL is paused, so queries see old data, and a failover is slow: see the server''s log' "
-	"WHERE CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END",
-
 	"SELECT format('%s of WAL wait for their replay, so a failover is slow: check the disk and long queries', pg_size_pretty(n)) "
 	"FROM pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) n WHERE pg_is_in_recovery() AND n > 2 ^ 30",
 
@@ -125,6 +122,8 @@ void pga_review(struct pga_session *s)
 	pga_conf_review(s);
 	for (size_t i = 0; i < PGA_COUNT(dangers); i++)
 		warn_of(s, dangers[i]);
+	if (pga_holds(s, "CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END"))
+		pga_warn("the replay of WAL is paused, so queries see old data, and a failover is slow: see %s", SERVER_LOG(s->agent));
 	pga_archive_review(s);
 	warn_of(s, pending_restart);
 	if (*s->agent->primary && pga_holds(s, "EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')"))

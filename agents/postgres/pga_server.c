@@ -63,6 +63,17 @@ bool pga_postmaster(const struct pga *a, struct pga_process *ret)
 	return pga_process_recorded(clu_buf_text(&record), ret);
 }
 
+/* current_logfiles exists while logging_collector is on. Its lines are "FORMAT PATH". */
+const char *pga_server_log(const struct pga *a, char ret[PATH_MAX])
+{
+	char path[1024];
+	PGA_BUF(files);
+
+	if (sscanf(pga_read(TEXT("%s/current_logfiles", a->data), &files), "%*s %1023[^\n]", path) != 1)
+		return a->log;
+	return *path == '/' ? pga_format(ret, "%s", path) : pga_format(ret, "%s/%s", a->data, path);
+}
+
 bool pga_watch(const struct pga *a)
 {
 	printf("rgmanager-watch-pid: %s/main.pid\n", a->run);

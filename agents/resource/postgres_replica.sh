@@ -80,6 +80,7 @@ start | stop | status | monitor | position | promote | checkpoint | demote | fol
 	# COMPAT: release 1.0 wrote this file at a start. It would block the commits of a server that runs without the service.
 	[ "$1" != stop ] || rm -f "/run/postgresql/$version-$(basename "${config%/*}").hawser.conf"
 	export_copy
-	HAWSER_PG_SCRIPT=$0 HAWSER_PG_RUN=$run exec "${0%/*}/../../hawser-pgreplica" "$1"
+	name_log
+	HAWSER_PG_LOG=$log HAWSER_PG_SCRIPT=$0 HAWSER_PG_RUN=$run exec "${0%/*}/../../hawser-pgreplica" "$1"
 	;;
 esac

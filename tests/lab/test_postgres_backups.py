@@ -76,6 +76,8 @@ def test_a_recovery_crosses_a_switchover_and_a_lost_primary(repository, pair):
     sh(first.node, "touch /run/away")
     segment = finish_segment(first, 1)
     first.warns("the archiver fails")
+    log = first.do("position").partition("files wait: see ")[2].split()[0]
+    assert "archive command failed" in first.node.read(log)
     first.hand_over(second)
     first.warns("archive_command fails")
     sh(first.node, "rm /run/away")

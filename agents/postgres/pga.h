@@ -264,7 +264,7 @@ bool pga_attach(struct pga *a, const struct pga_source *from);
 
 bool pga_clone(struct pga *a, struct pga_source *from); /* leaves the server stopped */
 void pga_clone_progress(struct pga *a);
-void pga_review(struct pga_session *s);
+void pga_review(struct pga_session *s, bool is_primary);
 bool pga_allow_lag(struct pga_session *s);
 
 /* ---- actions and jobs ---- */

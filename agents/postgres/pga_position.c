@@ -66,13 +66,17 @@ static bool standby_position(struct pga_session *s, uint64_t system)
 
 static bool server_position(struct pga_session *s)
 {
-	if (!pga_ask(s, "SELECT pg_is_in_recovery(), system_identifier FROM pg_control_system()") ||
-		!(pga_is_true(s, 0, 0) ? standby_position : primary_position)(s, pga_number(s, 0, 1)))
+	bool is_primary;
+
+	if (!pga_ask(s, "SELECT pg_is_in_recovery(), system_identifier FROM pg_control_system()"))
+		return false;
+	is_primary = !pga_is_true(s, 0, 0);
+	if (!(is_primary ? primary_position : standby_position)(s, pga_number(s, 0, 1)))
 		return false;
 	if (pga_is_restored(s->agent))
 		puts("restored: yes");
 	pga_clone_progress(s->agent);
-	pga_review(s);
+	pga_review(s, is_primary);
 	return true;
 }
 

@@ -28,9 +28,12 @@ bool pga_source_locate(struct pga *a, struct pga_session *local, struct pga_sour
 
 bool pga_source_connect(struct pga *a, const struct pga_source *from, struct pga_session *s, unsigned seconds)
 {
-	return pga_connect_to(a, s, from->conninfo, "hawser", seconds) ||
-	       pga_fail(a, "the primary %s cannot be asked: %s; check the network, and that hawser-postgres got one password on all nodes",
-		       a->primary, a->why);
+	if (pga_connect_to(a, s, from->conninfo, "hawser", seconds))
+		return true;
+	if (strstr(a->why, "pg_hba.conf"))
+		return pga_fail(a, "pg_hba.conf on %s refuses this copy: run hawser-postgres primary there, with all other nodes; %s", a->primary, a->why);
+	return pga_fail(a, "the primary %s cannot be asked: %s; check the network, and that hawser-postgres got one password on all nodes",
+		a->primary, a->why);
 }
 
 /* The server's own worker copies logical slots from the primary. It needs the feedback, and fails without a primary. */
@@ -223,8 +226,8 @@ bool pga_attach(struct pga *a, const struct pga_source *from)
 {
 	PGA_SESSION(s);
 
-	if ((pga_is_restored(a) && !pga_note_origin(a)) || !pga_set_flag(a, "compared", NULL) || !pga_connect(a, &s, EXAMINE_S) ||
-		!set_source(&s, from->streaming, from->slot) ||
+	if ((pga_is_restored(a) && !pga_note_origin(a)) || !pga_set_flag(a, "compared", NULL) ||
+		!pga_set_flag(a, "uncompared", NULL) || !pga_connect(a, &s, EXAMINE_S) || !set_source(&s, from->streaming, from->slot) ||
 		!pga_await(&s, "count(CASE WHEN active THEN pg_terminate_backend(active_pid)::text "
 			       "ELSE pg_drop_replication_slot(slot_name)::text END) = 0 FROM " PGA_OUR_SLOTS))
 		return pga_fail(a, "the standby cannot be attached to %s: %s", a->primary, a->why);

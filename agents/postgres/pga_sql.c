@@ -12,11 +12,14 @@
 
 #define MAX_PAUSE_MS 100
 
-/* These replace the site's defaults. A standby refuses a serializable transaction, for example. */
-static const char session_options[] =
-	"-c search_path=pg_catalog -c client_connection_check_interval=100 -c default_transaction_isolation=read\\ committed "
-	"-c default_transaction_read_only=off -c lock_timeout=0 -c statement_timeout=0 -c idle_session_timeout=0 "
-	"-c standard_conforming_strings=on -c client_min_messages=error -c jit=off";
+/*
+ * These replace the site's defaults. A standby refuses a serializable transaction, for example.
+ * Unlike an option of the connection, SET leaves the site's value in pg_settings.reset_val.
+ */
+static const char session_settings[] =
+	"SET statement_timeout = 0; SET lock_timeout = 0; SET idle_session_timeout = 0; SET search_path = pg_catalog; "
+	"SET client_connection_check_interval = 100; SET default_transaction_isolation = 'read committed'; "
+	"SET default_transaction_read_only = off; SET standard_conforming_strings = on; SET jit = off";
 
 static bool lost(struct pga_session *s)
 {
@@ -50,7 +53,7 @@ static bool open_session(struct pga_session *s, const char *conninfo, const char
 
 	PQfinish(s->conn);
 	s->conn = PQconnectStartParams(ARGV("dbname", "application_name", "options", "replication"),
-		ARGV(conninfo, name, session_options, replication), true);
+		ARGV(conninfo, name, "-c client_min_messages=error", replication), true);
 	while (step != PGRES_POLLING_OK) {
 		if (step == PGRES_POLLING_FAILED || PQstatus(s->conn) == CONNECTION_BAD)
 			return lost(s);
@@ -59,7 +62,7 @@ static bool open_session(struct pga_session *s, const char *conninfo, const char
 		step = PQconnectPoll(s->conn);
 	}
 	PQsetErrorVerbosity(s->conn, PQERRORS_TERSE);
-	return true;
+	return pga_ask(s, session_settings);
 }
 
 /* Clients may have used up max_connections or max_wal_senders, so both kinds of connection are tried. */

@@ -2,6 +2,7 @@
 """The agent "postgres" keeps the protocol of doc/replication.md. The tests take rgmanager's part."""
 import contextlib
 import os
+import re
 
 import pytest
 from hawserlab import Lab, lab_postgres, lab_release, wait_for
@@ -67,6 +68,14 @@ class Copy:
 
     def warns(self, text, **more):
         wait_for(lambda: text in self.do("position", **more), lambda: self.do("position", **more), SLOW / 2, 0.5)
+
+    def is_quiet(self, **more):
+        wait_for(lambda: "warning" not in self.do("position", **more), lambda: self.do("position", **more), SLOW / 2, 0.5)
+
+    def compares(self, primary):
+        """What this standby says after a new comparison."""
+        sh(self.node, "rm -f /run/hawser-resources/*/compared")
+        return self.do("position", primary=primary.name)
 
     def hand_over(self, new):
         offset = self.do("demote").split()[1]
@@ -491,6 +500,78 @@ def test_a_typo_is_named_and_blocks_no_commit(pair):
     sh(primary.node, "sed -i /^wrok_mem/d " + CONFIG)
     assert "warning" not in primary.do("position")
     wait_for(lambda: primary.sql("SHOW work_mem") == "4MB", "the corrected file", every=0.2)
+
+
+@pytest.mark.parametrize("fault, undo", [
+    ("CREATE SUBSCRIPTION \"Orders\" CONNECTION '' PUBLICATION o WITH (connect = off, slot_name = o); "
+     "UPDATE pg_subscription SET subenabled = true, subslotname = NULL", 'DROP SUBSCRIPTION "Orders"'),
+    ("ALTER DATABASE postgres SET synchronous_commit = local", "SELECT"),
+    ("ALTER ROLE app IN DATABASE postgres SET synchronous_commit = off", "SELECT")], ids=["subscription", "database", "role"])
+def test_commits_that_do_not_wait_are_named_with_a_remedy(pair, fault, undo):
+    primary, _ = pair
+    primary.sql(fault)
+    said = primary.do("position")
+    primary.sql(re.search(r"a failover can lose .*: run (ALTER .*synchronous_commit( = on\))?)", said)[1])
+    assert "warning" not in primary.do("position")
+    primary.sql(undo)
+
+
+def test_settings_that_the_agent_replaces_or_may_not_read_are_compared(pair):
+    primary, standby = pair
+    primary.sql("REVOKE pg_read_all_settings FROM hawser_replication")  # as release 1.0 has made the role
+    primary.sql("ALTER ROLE postgres SET lock_timeout = '1h'")
+    assert "warning" not in primary.do("position") + standby.compares(primary)
+    differing = dict(default_transaction_read_only="on", session_preload_libraries="auto_explain", statement_timeout="1h")
+    for name, value in differing.items():
+        standby.set(name, value)
+    wait_for(lambda: ": %s;" % ", ".join(differing) in standby.compares(primary), lambda: standby.compares(primary), 20)
+    primary.hand_over(standby)
+    assert "refuses writes, since default_transaction_read_only is on (%s:" % CONFIG in standby.do("position")
+    sh(standby.node, "sed -Ei '/^(%s)/d' %s" % ("|".join(differing), CONFIG))
+    assert "refuses writes" in standby.do("position")
+    standby.sql("SELECT pg_reload_conf()")
+    standby.is_quiet()
+    standby.sql("ALTER ROLE postgres SET default_transaction_read_only = on")
+    assert "warning" not in standby.do("position")
+    standby.sql("BEGIN READ WRITE; ALTER ROLE postgres RESET ALL; COMMIT")
+
+
+@pytest.mark.parametrize("lines, admits", [
+    ([], False),
+    (["host all all all trust"], False),
+    (["host replication,postgres hawser_replication 192.0.2.1/32 trust"], False),
+    (["host all all 0.0.0.0/0 reject", "host replication,all all all trust"], False),
+    (["hostnossl all all all reject", "host all all ::/0 reject", "host replication,all +staff samenet trust"], True),
+    (["host replication all 10.77.0.0/16 trust", "host all all 10.0.0.0 255.0.0.0 trust"], True)])
+def test_rules_that_would_refuse_the_other_copy_are_named(pair, lines, admits):
+    primary, standby = pair
+    rules = os.path.dirname(CONFIG) + "/pg_hba.conf"
+    for copy, ask in (primary, lambda: primary.do("position")), (standby, lambda: standby.compares(primary)):
+        sound, text = copy.node.read(rules), "\n".join(["local all postgres peer", *lines, ""])
+        try:
+            copy.node.run("tee", rules, text=text, check=True)
+            remedy = re.search('pg_hba.conf would refuse another copy: begin it with "(.*)"', ask())
+            assert bool(remedy) != admits
+            copy.node.run("tee", rules, text=(remedy[1] + "\n" if remedy else "") + text, check=True)
+            assert "warning" not in ask()
+        finally:
+            copy.node.run("tee", rules, text=sound, check=True)
+
+
+@RELEASE
+def test_rights_that_went_with_the_database_postgres_are_named_and_restored(pair):
+    primary, standby = pair
+    primary.node.run(*lab_postgres.psql("DROP DATABASE postgres WITH (FORCE)"), "-c", "CREATE DATABASE postgres",
+                     "-d", "template1", timeout=SLOW, check=True)
+    primary.sql("CREATE TABLE written (id bigint); GRANT ALL ON written TO app")
+    try:
+        assert "run hawser-postgres primary %s here" % standby.name in primary.do("position")
+        wait_for(lambda: standby.node.run(*lab_postgres.psql("TABLE written")).code == 0, "the replay", every=0.3)
+        standby.warns("cannot be compared: ERROR: permission denied", primary=primary.name)
+    finally:
+        lab_postgres.prepare(primary.node, "primary")
+    assert "warning" not in primary.do("position") + standby.compares(primary)
+    primary.hand_over(standby)
 
 
 def test_neither_a_backup_nor_a_namesake_passes_for_the_standby(pair):

@@ -125,21 +125,24 @@ static bool copy_primary(struct pga *a, struct pga_source *from, const struct la
 static bool is_backup_of(struct pga *a, const struct pga_source *from, const char *folder)
 {
 	struct pga_history backup, primary;
+	const char *text;
 	PGA_SESSION(s);
 	PGA_BUF(control);
 
 	if (!pga_run(a, 20, ARGV(TEXT("%s/pg_controldata", a->bin), folder), &control) || !pga_source_connect(a, from, &s, 20) ||
 		!pga_source_history(&s, &primary))
 		return false;
+	text = clu_buf_text(&control);
 	backup = (struct pga_history){
-		.system = strtoull(pga_control_value(clu_buf_text(&control), "Database system identifier"), NULL, 10),
-		.timeline = (uint32_t)strtoul(pga_control_value(clu_buf_text(&control), "Latest checkpoint's TimeLineID"), NULL, 10),
-		.lsn = pga_lsn_parse(pga_control_value(clu_buf_text(&control), "Latest checkpoint location")),
+		.system = strtoull(pga_control_value(text, "Database system identifier"), NULL, 10),
+		.timeline = (uint32_t)strtoul(pga_control_value(text, "Latest checkpoint's TimeLineID"), NULL, 10),
+		.lsn = pga_lsn_parse(pga_control_value(text, "Latest checkpoint location")),
 	};
 	if (backup.system != primary.system)
 		return pga_fail(a, "it has restored another database");
 	return pga_is_ancestor(&backup, &primary, pga_value(&s, 0, 0)) ||
-	       pga_fail(a, "its backup, of timeline %" PRIu32 ", is no part of the primary's history: take a new backup", backup.timeline);
+	       pga_fail(a, "its backup, of timeline %" PRIu32 ", is no part of the primary's history: take a new backup",
+		       backup.timeline);
 }
 
 /* The command gets one attempt: its backup may be too old to catch up. */

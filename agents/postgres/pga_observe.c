@@ -157,5 +157,6 @@ bool pga_check_alive(struct pga *a, unsigned seconds)
 	if (!pga_is_hung(&v))
 		return true;
 	return pga_set_flag(a, "hung", "") && pga_fail(a, "the primary hangs: it has %s for %u s; check its disk and %s",
-						      v.connects ? "written no commit" : "accepted no connection", seconds, SERVER_LOG(a));
+						      v.connects ? "written no commit" : "accepted no connection", seconds,
+						      SERVER_LOG(a));
 }

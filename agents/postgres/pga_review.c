@@ -7,9 +7,9 @@
 #define COMPARE_MS 10000
 
 /* Does this session's own role or database replace the server's value of the setting `name`? */
-#define IS_MASKED                                                                                                     \
+#define IS_MASKED                                                                                                               \
 	"name IN (SELECT split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting WHERE (setrole, setdatabase) <> (0, 0) " \
-	" AND (setrole = 0 OR pg_get_userbyid(setrole) = session_user) "                                              \
+	" AND (setrole = 0 OR pg_get_userbyid(setrole) = session_user) "                                                        \
 	" AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))"
 #define WAITS_FOR_STANDBY "(on|true|yes|1|remote_apply)"
 
@@ -68,16 +68,18 @@ static const char role_rights[] =
  * The first rule that matches must admit the copy at each address that the query %s returns. A rule with a host name, a group,
  * a pattern or a kind of encryption may match or not. It counts only if it admits.
  */
-#define REFUSED_COPIES                                                                                                             \
-	"SELECT format('pg_hba.conf would refuse another copy: begin it with \"host replication,postgres hawser_replication %%s "  \
-	"scram-sha-256\", and reload', peer::text) FROM (%s) peers(peer), unnest('{replication,postgres}'::text[]) db "            \
-	"WHERE (SELECT auth_method <> 'reject' FROM pg_hba_file_rules() WITH ORDINALITY, LATERAL (SELECT "                         \
-	"  db = ANY (database) OR db = 'postgres' AND 'all' = ANY (database), user_name && '{all,hawser_replication}', "           \
-	"  CASE WHEN netmask IS NULL THEN nullif(address = 'all', false) WHEN family(address::inet) <> family(peer) THEN false "   \
-	"  ELSE address::inet & netmask::inet = peer & netmask::inet END) matches(its_db, its_user, its_address) "                 \
-	" WHERE error IS NULL AND type <> 'local' AND CASE auth_method WHEN 'reject' "                                             \
-	"  THEN type = 'host' AND its_db AND its_user AND its_address "                                                            \
-	"  ELSE (its_db OR db = 'postgres' AND database::text ~ '/|samerole') AND (its_user OR user_name::text ~ '[+/]') "         \
+#define REFUSED_COPIES                                                                                                     \
+	"SELECT format('pg_hba.conf would refuse another copy: begin it with "                                             \
+	"\"host replication,postgres hawser_replication %%s "                                                              \
+	"scram-sha-256\", and reload', peer::text) FROM (%s) peers(peer), unnest('{replication,postgres}'::text[]) db "    \
+	"WHERE (SELECT auth_method <> 'reject' FROM pg_hba_file_rules() WITH ORDINALITY, LATERAL (SELECT "                 \
+	"  db = ANY (database) OR db = 'postgres' AND 'all' = ANY (database), user_name && '{all,hawser_replication}', "   \
+	"  CASE WHEN netmask IS NULL THEN nullif(address = 'all', false) "                                                 \
+	"  WHEN family(address::inet) <> family(peer) THEN false "                                                         \
+	"  ELSE address::inet & netmask::inet = peer & netmask::inet END) matches(its_db, its_user, its_address) "         \
+	" WHERE error IS NULL AND type <> 'local' AND CASE auth_method WHEN 'reject' "                                     \
+	"  THEN type = 'host' AND its_db AND its_user AND its_address "                                                    \
+	"  ELSE (its_db OR db = 'postgres' AND database::text ~ '/|samerole') AND (its_user OR user_name::text ~ '[+/]') " \
 	"   AND its_address IS NOT FALSE END ORDER BY ordinality LIMIT 1) IS NOT TRUE"
 
 /* Without those of a node or a role. The agent's session has replaced some: see pga_sql.c. */
@@ -181,7 +183,8 @@ static void compare_with_primary(struct pga_session *s)
 		return;
 	}
 	if (!pga_source_locate(a, s, &source) || !pga_source_connect(a, &source, &primary, 2) || !pga_note_backlog(&primary) ||
-		!admits_primary(s, &primary, &found) || !compare_slots(s, &primary, &found) || !compare_settings(s, &primary, &found)) {
+		!admits_primary(s, &primary, &found) || !compare_slots(s, &primary, &found) ||
+		!compare_settings(s, &primary, &found)) {
 		note_failed_comparison(a);
 		fputs(warnings, stdout);
 		return;

@@ -227,7 +227,8 @@ bool pga_attach(struct pga *a, const struct pga_source *from)
 	PGA_SESSION(s);
 
 	if ((pga_is_restored(a) && !pga_note_origin(a)) || !pga_set_flag(a, "compared", NULL) ||
-		!pga_set_flag(a, "uncompared", NULL) || !pga_connect(a, &s, EXAMINE_S) || !set_source(&s, from->streaming, from->slot) ||
+		!pga_set_flag(a, "uncompared", NULL) || !pga_connect(a, &s, EXAMINE_S) ||
+		!set_source(&s, from->streaming, from->slot) ||
 		!pga_await(&s, "count(CASE WHEN active THEN pg_terminate_backend(active_pid)::text "
 			       "ELSE pg_drop_replication_slot(slot_name)::text END) = 0 FROM " PGA_OUR_SLOTS))
 		return pga_fail(a, "the standby cannot be attached to %s: %s", a->primary, a->why);

@@ -170,7 +170,8 @@ def test_the_guides_restore_to_a_time_before_the_last_backup(repository, pair):
     as_postgres(primary, f"{BACKREST} --type=full backup")
     for copy in pair:
         copy.do("stop")
-    as_postgres(primary, f"{BACKREST} --delta --set={wanted} --type=name --target=wanted --target-action=promote restore")
+    as_postgres(primary,
+                f"{BACKREST} --delta --set={wanted} --type=name --target=wanted --target-action=promote restore")
     sh(primary.node, f"sed -i /^synchronous_standby_names/d {DATA}/postgresql.auto.conf")
     sh(primary.node, "pg_ctlcluster %s start" % lab_postgres.CLUSTER.replace("/", " "))
     wait_for(lambda: primary.sql("SELECT pg_is_in_recovery()") == "f", "the recovery", SLOW, 1)

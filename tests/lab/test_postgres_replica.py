@@ -69,8 +69,8 @@ class Copy:
     def warns(self, text, **more):
         wait_for(lambda: text in self.do("position", **more), lambda: self.do("position", **more), SLOW / 2, 0.5)
 
-    def is_quiet(self, **more):
-        wait_for(lambda: "warning" not in self.do("position", **more), lambda: self.do("position", **more), SLOW / 2, 0.5)
+    def is_quiet(self):
+        wait_for(lambda: "warning" not in self.do("position"), lambda: self.do("position"), SLOW / 2, 0.5)
 
     def compares(self, primary):
         """What this standby says after a new comparison."""
@@ -505,15 +505,21 @@ def test_a_typo_is_named_and_blocks_no_commit(pair):
 @pytest.mark.parametrize("fault, undo", [
     ("CREATE SUBSCRIPTION \"Orders\" CONNECTION '' PUBLICATION o WITH (connect = off, slot_name = o); "
      "UPDATE pg_subscription SET subenabled = true, subslotname = NULL", 'DROP SUBSCRIPTION "Orders"'),
-    ("ALTER DATABASE postgres SET synchronous_commit = local", "SELECT"),
-    ("ALTER ROLE app IN DATABASE postgres SET synchronous_commit = off", "SELECT")], ids=["subscription", "database", "role"])
+    ("ALTER DATABASE postgres SET synchronous_commit = local", "ALTER DATABASE postgres RESET ALL"),
+    ("ALTER ROLE app IN DATABASE postgres SET synchronous_commit = off",
+     "ALTER ROLE app IN DATABASE postgres RESET ALL")],
+    ids=["subscription", "database", "role"])
 def test_commits_that_do_not_wait_are_named_with_a_remedy(pair, fault, undo):
     primary, _ = pair
     primary.sql(fault)
-    said = primary.do("position")
-    primary.sql(re.search(r"a failover can lose .*: run (ALTER .*synchronous_commit( = on\))?)", said)[1])
-    assert "warning" not in primary.do("position")
-    primary.sql(undo)
+    try:
+        said = primary.do("position")
+        remedy = re.search(r"a failover can lose .*: run (ALTER .*synchronous_commit( = on\))?)", said)
+        assert remedy, said
+        primary.sql(remedy[1])
+        assert "warning" not in primary.do("position")
+    finally:
+        primary.sql(undo)
 
 
 def test_settings_that_the_agent_replaces_or_may_not_read_are_compared(pair):
@@ -521,10 +527,12 @@ def test_settings_that_the_agent_replaces_or_may_not_read_are_compared(pair):
     primary.sql("REVOKE pg_read_all_settings FROM hawser_replication")  # as release 1.0 has made the role
     primary.sql("ALTER ROLE postgres SET lock_timeout = '1h'")
     assert "warning" not in primary.do("position") + standby.compares(primary)
-    differing = dict(default_transaction_read_only="on", session_preload_libraries="auto_explain", statement_timeout="1h")
+    differing = dict(default_transaction_read_only="on", session_preload_libraries="auto_explain",
+                     statement_timeout="1h")
     for name, value in differing.items():
         standby.set(name, value)
-    wait_for(lambda: ": %s;" % ", ".join(differing) in standby.compares(primary), lambda: standby.compares(primary), 20)
+    wait_for(lambda: ": %s;" % ", ".join(differing) in standby.compares(primary),
+             lambda: standby.compares(primary), SLOW / 2)
     primary.hand_over(standby)
     assert "refuses writes, since default_transaction_read_only is on (%s:" % CONFIG in standby.do("position")
     sh(standby.node, "sed -Ei '/^(%s)/d' %s" % ("|".join(differing), CONFIG))
@@ -712,6 +720,7 @@ def test_the_agent_of_release_1_0_is_replaced_while_the_servers_run(pair, mode):
     for row, (copy, agent) in enumerate([(second, current), (first, current), (second, released)]):
         copy.agent.command = agent
         assert "standby:" in first.do("position", standbys=second.name) and "restored" not in copy.do("position")
+        assert agent is released or "warning" not in first.do("position", standbys=second.name) + second.compares(first)
         first.write(row)
         first.do("demote")
         second.do("promote", standbys=first.name)

@@ -31,7 +31,9 @@ uint64_t pga_fork_point(const char *history_file, uint32_t timeline)
 
 bool pga_is_ancestor(const struct pga_history *backup, const struct pga_history *primary, const char *history_file)
 {
-	return backup->lsn < (backup->timeline == primary->timeline ? primary->lsn : pga_fork_point(history_file, backup->timeline));
+	if (backup->timeline == primary->timeline)
+		return backup->lsn < primary->lsn;
+	return backup->lsn < pga_fork_point(history_file, backup->timeline);
 }
 
 void pga_segment_name(uint32_t timeline, uint64_t lsn, uint64_t segment_size, char ret[25])

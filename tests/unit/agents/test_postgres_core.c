@@ -105,7 +105,9 @@ static void positions_and_files_of_the_wal(void **state)
 
 static bool is_ancestor(uint32_t timeline, uint64_t lsn)
 {
-	return pga_is_ancestor(&(struct pga_history){ 7, timeline, lsn }, &(struct pga_history){ 7, 5, 0x90 }, "1\t0/30\n3\t0/50\n");
+	const struct pga_history backup = { 7, timeline, lsn }, now = { 7, 5, 0x90 };
+
+	return pga_is_ancestor(&backup, &now, "1\t0/30\n3\t0/50\n");
 }
 
 static void a_backup_of_an_abandoned_branch_is_no_ancestor(void **state)

@@ -263,16 +263,14 @@ static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run
 /* A resource with an identity does not say whose it is, so the failure is remembered for the service too. */
 static void has_failed(struct sim_world *w, unsigned node, const struct clu_run *run, const char *name, const char *op)
 {
-	const char *service = sim_agent_param(run, "service");
+	/* An <ocf> inherits no parameter, and after a rename the parameter has the former name. */
+	const char *service = w->identities ? rg_run_service(w->node[node].d[SIM_RGM].core, run->id) : NULL;
 	char root[SIM_RESOURCE_NAME_MAX];
 
 	w->observer->agent_failed(w, node, name, op);
-	/* An <ocf> inherits no parameter. */
-	if (w->identities && !strncmp(run->name, "ocf:", strlen("ocf:")))
-		service = strchr(rg_run_service(w->node[node].d[SIM_RGM].core, run->id), ':') + 1;
-	if (!w->identities || !service)
+	if (!service)
 		return;
-	snprintf(root, sizeof(root), "service:%s", service);
+	snprintf(root, sizeof(root), "%.*s", (int)strcspn(service, "@"), service);
 	w->observer->agent_failed(w, node, root, op);
 }
 

@@ -132,6 +132,18 @@ static bool redirects_method(const struct clu_node *before, const struct clu_nod
 	return false;
 }
 
+/* Each machine hangs on the outlets that have its node id as their number. */
+static unsigned foreign_outlets(const struct clu_conf *conf)
+{
+	char *count = NULL;
+	unsigned n = 0;
+
+	if (clu_conf_xpath(conf, "count(//clusternode/fence/method/device[@port != ../../../@nodeid])", &count) == 0)
+		n = (unsigned)strtoul(count, NULL, 10);
+	free(count);
+	return n;
+}
+
 static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsigned n_nodes)
 {
 	struct clu_conf_node nodes[SIM_MAX_NODES + 1];
@@ -149,7 +161,7 @@ static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsi
 		if (name && can_be_fenced(before, name) && !can_be_fenced(after, name))
 			return "a node loses its last power switch";
 	}
-	if (redirects_method(clu_conf_root(before), clu_conf_root(after)))
+	if (redirects_method(clu_conf_root(before), clu_conf_root(after)) || foreign_outlets(after) > foreign_outlets(before))
 		return "a fence method gets the outlet of another node";
 	if (undefined_services(after) > undefined_services(before))
 		return "a service refers to nothing";

@@ -165,7 +165,7 @@ void cman_call_explain_as(const char *tool, int error, struct clu_buf *ret)
 	case EAGAIN:
 		clu_buf_str(
 			ret,
-			"corosync is not ready: it has not formed its first ring yet; wait for it with "
+			"corosync is not ready: it is forming a ring; wait for it with "
 			"\"cman_tool wait\"\n");
 		break;
 	default:

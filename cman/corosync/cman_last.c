@@ -4,6 +4,7 @@
 #include "cman_last.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
@@ -12,11 +13,13 @@
 #include "cman_votes.h"
 
 #define STEPS_MS 10000
+#define RAISE_TRIES 3
 
 /* Static: see cman_call. */
 static struct {
 	cs_error_t (*steps)(void);
 	uint32_t nodeid, own, wanted, others, device; /* this node's votes now and afterwards; those of the rest */
+	uint32_t expected; /* at least */
 	votequorum_handle_t votes;
 	cmap_handle_t map;
 	uint32_t delivered; /* expected votes */
@@ -41,14 +44,36 @@ static cs_error_t set_and_await(uint32_t nodeid, uint32_t votes, uint32_t expect
 	return e;
 }
 
+static cs_error_t await_quorum(void)
+{
+	struct votequorum_info now;
+	cs_error_t e;
+
+	while ((e = votequorum_getinfo(job.votes, job.nodeid, &now)) == CS_OK && !(now.flags & VOTEQUORUM_INFO_QUORATE))
+		cman_call_pause();
+	return e;
+}
+
 static cs_error_t raise_votes(void)
 {
+	const uint32_t expected = MAX(job.expected, job.wanted + job.others + job.device);
 	cs_error_t e = job.wanted > job.own ? cmap_set_uint32(job.map, CMAN_EXTRA_VOTES_KEY, 1) : CS_OK;
 
-	/* wait_for_all would wait for the device too. */
+	/* wait_for_all would wait for the device too. This key also makes corosync read its votes anew, so it comes first. */
 	if (e == CS_OK)
 		e = cmap_set_uint8(job.map, "quorum.cancel_wait_for_all", 1);
-	return e == CS_OK ? set_and_await(job.nodeid, job.wanted, job.wanted + job.others + job.device) : e;
+	if (e != CS_OK)
+		return e;
+	/* The delivery of what corosync has read may raise the expected votes once more. */
+	for (unsigned tries = 0; tries < RAISE_TRIES; tries++) {
+		e = votequorum_setexpected(job.votes, expected);
+		if (e == CS_OK)
+			e = set_and_await(job.nodeid, job.wanted, expected);
+		if (e != CS_ERR_INVALID_PARAM)
+			break;
+		cman_call_pause();
+	}
+	return e == CS_OK ? await_quorum() : e;
 }
 
 /* corosync accepts only steps that keep quorum. Those exist while the device has no votes. */
@@ -100,11 +125,13 @@ static int run(cs_error_t (*steps)(void), const struct cman_info *live, uint32_t
 	return r < 0 ? r : cman_call_errno(job.result);
 }
 
-int cman_last_take(const struct cman_info *live)
+int cman_last_take(const struct cman_info *live, uint32_t expected)
 {
 	uint32_t have = cman_votes_of_members(live, 0), extra = have > live->device_votes ? 0 : live->device_votes + 1 - have;
-	int r = run(raise_votes, live, live->own_votes + extra, live->device_votes);
+	int r;
 
+	job.expected = expected;
+	r = run(raise_votes, live, live->own_votes + extra, live->device_votes);
 	return r < 0 ? r : (int)extra;
 }
 

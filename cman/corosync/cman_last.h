@@ -9,8 +9,8 @@
 
 #include "cman_info.h"
 
-/* For members without quorum whose expected votes were just lowered. The extra votes that it took, or a negative errno. */
-int cman_last_take(const struct cman_info *live);
+/* For members without quorum: lowers the expected votes, and awaits quorum. The extra votes taken, or a negative errno. */
+int cman_last_take(const struct cman_info *live, uint32_t expected);
 
 /* Gives the extra votes back if the members keep quorum; else a line tells of them. 0, or a negative errno with a line. */
 int cman_last_give_back(const struct cman_plan *plan, struct clu_buf *lines);

@@ -9,6 +9,7 @@
 
 #include "clu_client.h"
 #include "clu_lost.h"
+#include "cman_call.h"
 
 static const char *name_of(const struct cman_info *info, uint32_t nodeid)
 {
@@ -58,6 +59,22 @@ void cman_fenced_state(char ret[16])
 		return;
 	snprintf(ret, 16, "%.15s", news->wait_state);
 	protobuf_c_message_free_unpacked(&news->base, NULL);
+}
+
+void cman_fenced_warn_of_watchdog(void)
+{
+	const uint64_t until_ms = cman_now_ms() + CMAN_CALL_MS;
+	Hawser__FencedNews *news;
+	bool known = false;
+
+	while (!known && ask(&news) == 0) {
+		known = news->quorate || !news->joined || cman_now_ms() >= until_ms;
+		if (known && *news->watchdog)
+			fprintf(stderr, "cman_tool: warning: %s\n", news->watchdog);
+		protobuf_c_message_free_unpacked(&news->base, NULL);
+		if (!known)
+			cman_call_pause();
+	}
 }
 
 int cman_fenced_last(const struct cman_info *info, struct cman_fence *ret, unsigned max, unsigned *ret_n,

@@ -11,6 +11,9 @@ bool cman_fenced_is_joined(int *ret_error);
 /* What the fence domain waits for: "none", "quorum", "messages", "fencing"; "-" when fenced does not answer. */
 void cman_fenced_state(char ret[16]);
 
+/* Prints what fenced has to say about this node's watchdog, once it has heard of the quorum. */
+void cman_fenced_warn_of_watchdog(void);
+
 /*
  * When and by whom each node was last cut off (cman_tool nodes -f); returns of a
  * node that needed no fencing do not count. Fills up to max entries. 0, or negative errno with the sentence

@@ -92,13 +92,30 @@ static void explain(int error)
 	clu_buf_free(&b);
 }
 
-static int look(const struct cman_info **info)
+/* corosync takes no request while a ring forms, as when several nodes leave at once. */
+static bool awaits_ring(int error, uint64_t until_ms)
 {
-	int r = cman_info_get(info);
+	if (error != -EAGAIN || cman_now_ms() >= until_ms)
+		return false;
+	cman_call_pause();
+	return true;
+}
 
+static int look_until(const struct cman_info **info, uint64_t until_ms)
+{
+	int r;
+
+	do
+		r = cman_info_get(info);
+	while (awaits_ring(r, until_ms));
 	if (r < 0)
 		explain(r);
 	return r;
+}
+
+static int look(const struct cman_info **info)
+{
+	return look_until(info, 0);
 }
 
 static int set_votes(uint32_t nodeid, uint32_t votes, bool expected)
@@ -193,6 +210,8 @@ static int try_shutdown(bool force, uint64_t until_ms, bool retry)
 		r = cman_call(do_shutdown, NULL, CMAN_CALL_MS + (force ? 0 : SHUTDOWN_TIMEOUT_MS));
 		if (!r)
 			r = shutdown_req.error;
+		if (retry && awaits_ring(r, until_ms))
+			continue;
 		/* -w goes on asking while somebody is busy, as it always did; corosync's own question paces it. */
 		if (r != -EBUSY || !retry || cman_now_ms() >= until_ms)
 			return r;
@@ -215,7 +234,7 @@ int cman_leave(const struct cman_leave_opts *o)
 	const struct cman_info *info;
 	int fd = -1, r;
 
-	if (look(&info) < 0)
+	if (look_until(&info, o->wait ? o->until_ms : 0) < 0)
 		return 1;
 	if (!o->force && clu_running_pacemaker()) {
 		fputs("cman_tool: Pacemaker manages this node, and would have it fenced; " CLU_PACEMAKER_ADVICE "\n", stderr);
@@ -295,10 +314,10 @@ static int report_votes(int r, const char *what, uint32_t n, uint32_t least, uin
 	return r < 0;
 }
 
-static int outvote_device(const struct cman_info *info)
+static int outvote_device(const struct cman_info *info, uint32_t expected)
 {
 	struct cman_outcome o;
-	int extra = cman_last_take(info);
+	int extra = cman_last_take(info, expected);
 
 	if (extra < 0)
 		fprintf(stderr, "cman_tool: there is still no quorum: the quorum device does not vote, and this node cannot take extra "
@@ -318,14 +337,19 @@ int cman_set_expected(uint32_t votes)
 {
 	const struct cman_info *info;
 	uint32_t most;
+	int code;
 
 	if (look(&info) < 0)
 		return 1;
 	/* The quorum is (expected + 2) / 2, rounded down. */
 	most = info->total ? 2 * info->total - 1 : 0;
-	if (report_votes(set_votes(0, votes, true), "expected votes", votes, info->total, most, info))
-		return 1;
-	return !info->quorate && info->device_votes && !info->device_alive && votes <= most ? outvote_device(info) : 0;
+	if (!info->quorate && info->device_votes && !info->device_alive && votes >= info->total && votes <= most)
+		code = outvote_device(info, votes);
+	else
+		code = report_votes(set_votes(0, votes, true), "expected votes", votes, info->total, most, info);
+	if (!code && votes <= most)
+		cman_fenced_warn_of_watchdog();
+	return code;
 }
 
 int cman_set_votes(const char *name, uint32_t votes)

@@ -43,8 +43,23 @@ static uint32_t votes_here(const struct fdom *d, uint64_t since_ms, uint64_t sta
 /* An operator who lowers the quorum and acknowledges the missing nodes answers for their staying away. */
 static bool is_vouched_for(const struct fdom *d, const struct fdom_node *n)
 {
-	return !n->present && n->standing && n->done.how == FDOM_H_OVERRIDE && fdom_gate(d) && !fdom_victim_count(&d->domain) &&
-	       !d->local.lease.arbiter.votes && !d->local.lease.expired;
+	const bool acknowledged = n->local->confirmed_off || (n->standing && n->done.how == FDOM_H_OVERRIDE);
+
+	return !n->present && acknowledged && fdom_gate(d) && !fdom_victim_count(&d->domain) && !d->local.lease.arbiter.votes &&
+	       !d->local.lease.expired;
+}
+
+bool fdom_lease_confirm_off(struct fdom *d, const struct fdom_node *n)
+{
+	const struct fdom_lease *l = &d->local.lease;
+
+	if (!l->period_ms || n->present || fdom_is_up(d, n->nodeid) || 2 * votes_here(d, CLU_NEVER, 0) > l->voters.votes)
+		return false;
+	n->local->confirmed_off = true;
+	d->changed = true;
+	clu_out_note(d->out, CLU_NOTICE, "fdom.confirmed", fdom_name(d, n->nodeid), "", "off",
+		"an operator confirmed that it is off, so leases count its vote while the quorum is lowered", NULL);
+	return true;
 }
 
 /* The same count for our own lease. Here a lent vote counts, and a lender that is back is no newcomer. */
@@ -163,6 +178,19 @@ const char *fdom_lease_obstacle(const struct fdom *d)
 	if (!l->expired && l->grantors.arbiter)
 		return "this node's watchdog is not armed yet: that needs a majority of the nodes, or half a minute with the vote of qnetd";
 	return l->expired ? "this node's lease has ended, and its watchdog resets it" : "this node's watchdog is not armed yet: fenced has to run on a majority of the nodes, in this release";
+}
+
+const char *fdom_lease_trouble(const struct fdom *d)
+{
+	const struct fdom_lease *l = &d->local.lease;
+
+	if (fdom_is_member(d) && fdom_lease_obstacle(d))
+		return fdom_lease_obstacle(d);
+	if (l->state == FDOM_DOG_ARMED && fdom_gate(d) && !l->arbiter.votes &&
+		2 * votes_for(d, CLU_NEVER, 0) < l->grantors.votes + l->grantors.arbiter)
+		return "too few nodes renew this node's lease, so its watchdog will reset it; start the missing nodes, or run "
+		       "fence_ack_manual for each that is off";
+	return l->error;
 }
 
 static void store_reason(struct fdom *d, const char *text)

@@ -9,6 +9,9 @@
 void fdom_lease_config(struct fdom *d);
 void fdom_lease_promise(const struct fdom *d, Hawser__FdomMessage *m); /* sets wait_ms and arbitrated */
 const char *fdom_lease_obstacle(const struct fdom *d); /* why this node may run nothing; NULL: it may */
+const char *fdom_lease_trouble(const struct fdom *d); /* for people: the obstacle, a coming reset, or an error; "": none */
+/* An operator's word about an absent node that is no victim. false: no lease needs it. */
+bool fdom_lease_confirm_off(struct fdom *d, const struct fdom_node *n);
 void fdom_lease_left(struct fdom *d); /* this node has left the domain in order */
 void fdom_on_armed(struct fdom *d, const struct clu_device *said);
 void fdom_on_fed(struct fdom *d, const struct clu_device *said);

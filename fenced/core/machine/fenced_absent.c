@@ -9,8 +9,15 @@
  * Not so when quorum comes back to the very ring that had lost it, as after a short failure of the disk. Others that had it
  * meanwhile would first have had to fence every node of this ring, and none has been: they have run nothing. Nobody who
  * was shut down in order is started for that. The same holds for the ring that an orderly leave has left without quorum.
+ *
+ * With qnetd the ring may change too, if a witness is still here: a member that has had quorum, and has seen no victim since.
+ * Every missing node has then left in order or was fenced, so it can run something only in a domain that has fenced the witness.
+ * Each fence method of the witness would have ended its fenced, which still runs. So it reports that nobody is missing.
+ * A node that is fenced at its storage runs on, and is no witness. Nor is one whose watchdog was not armed all the time.
  */
 #include "fenced_machine_priv.h"
+
+#define WITNESS_MS 3000 /* a new member waits so long for the report of a witness */
 
 unsigned fdom_absent_nodes(const struct fdom *d, uint32_t *ret)
 {
@@ -45,6 +52,54 @@ void fdom_absent_gained(struct fdom *d)
 	/* Others may have heard of it sooner, and have said it already. A newcomer knows nothing that could be outdated. */
 	d->local.absent.counting = d->settings.disk && fdom_is_member(d) &&
 		(d->local.absent.lost_since || d->local.absent.counted_seq != d->local.ring.quorum.seq);
+	d->local.absent.wait_ms = 0;
+	if (d->local.lease.voters.arbiter && !d->local.stateful && d->domain.complete && fdom_next_member(&d->domain, d->self))
+		d->local.absent.wait_ms = d->now_ms + WITNESS_MS;
+}
+
+static bool fencing_stops_this_node(const struct fdom *d)
+{
+	struct fence_plan *plan = NULL;
+	unsigned stop = 0, spare = 0;
+
+	if (fence_plan_build(d->conf, fdom_name(d, d->self), FENCE_PLAN_FENCE, d->settings.timing.agent_timeout_s, &plan) < 0)
+		return false;
+	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++) {
+		const bool stops = m->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_KDUMP | FENCE_CUTS_WATCHDOG);
+
+		stop += !m->error && stops;
+		spare += !m->error && !stops;
+	}
+	fence_plan_free(plan);
+	return stop && !spare;
+}
+
+static void update_witness(struct fdom *d)
+{
+	const struct fdom_lease *l = &d->local.lease;
+	const bool dog_fails = l->wanted && (l->state != FDOM_DOG_ARMED || l->unfed || fdom_lease_obstacle(d));
+
+	if (!l->voters.arbiter || !fdom_is_member(d) || fdom_victim_count(&d->domain) || dog_fails)
+		d->local.absent.witness = false;
+	else if (d->local.stateful && fdom_gate(d) && !d->local.absent.counting)
+		d->local.absent.witness = true;
+}
+
+static bool is_witness(const struct fdom *d)
+{
+	return d->local.absent.witness && fencing_stops_this_node(d);
+}
+
+/* A witness repeats its report for a node that has joined since: that one may get the vote of qnetd later. */
+static bool is_report_due(const struct fdom *d)
+{
+	const struct fdom_absent *a = &d->local.absent;
+
+	if (a->count_sent || !fdom_gate(d))
+		return false;
+	if (a->counting)
+		return d->now_ms >= a->wait_ms;
+	return a->newcomer && a->counted_seq == d->local.ring.quorum.seq && is_witness(d);
 }
 
 /* Every member to whom it came back says it; the first word counts. */
@@ -52,15 +107,19 @@ void fdom_absent_progress(struct fdom *d)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 	uint32_t absent[FDOM_MAX_NODES];
+	bool due;
 
-	if (!d->local.absent.counting || d->local.absent.count_sent || !fdom_gate(d))
+	update_witness(d);
+	due = is_report_due(d);
+	d->local.absent.newcomer = false;
+	if (!due)
 		return;
 	m.kind = HAWSER__FDOM_KIND__FDOM_ABSENT;
 	m.count_no = d->domain.count_no;
 	m.view_no = d->domain.view_no;
 	m.ring_seq = d->local.ring.quorum.seq;
 	m.absent = absent;
-	m.n_absent = fdom_absent_nodes(d, absent);
+	m.n_absent = is_witness(d) ? 0 : fdom_absent_nodes(d, absent);
 	d->local.absent.count_sent = true;
 	fdom_send(d, &m);
 }

@@ -53,6 +53,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		startup_victims(d, m);
 	n = fdom_edit(d, from);		/* the table may have moved */
 	n->member = true;
+	d->local.absent.newcomer = true;
 	if (from == d->self)
 		d->local.report.requested = d->local.report.merged = false;
 	if (from == d->self && d->opt.marks_membership)
@@ -199,6 +200,8 @@ static int on_ack(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, c
 	struct fdom_done done = { .how = FDOM_H_OVERRIDE, .master = from, .started_us = n ? n->v.started_us : 0,
 		.done_us = m->done_us };
 
+	if (n && n->v.state == FDOM_V_NONE && fdom_lease_confirm_off(d, n))
+		return 0;
 	if (!n || n->v.state == FDOM_V_NONE) {
 		*why = "that node is not waiting to be fenced; see fence_tool ls";
 		return -ENOENT;

@@ -162,6 +162,7 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 	d->domain.count_no = s->count_no;
 	d->local.absent.counting = d->local.absent.count_sent = d->local.absent.lost_since = false;
 	d->local.absent.counted_seq = 0;
+	d->local.absent.witness = false;
 	d->local.yield_sent = false;
 	if (d->domain.seq > d->local.report.highest_seq)
 		d->local.report.highest_seq = d->domain.seq;

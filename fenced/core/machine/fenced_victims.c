@@ -11,7 +11,7 @@ static const char *const reason_sentences[FDOM_NREASONS] = {
 	[FDOM_R_STARTUP] = "not seen when the fence domain was created",
 	[FDOM_R_MERGE] = "came back from another side of a split without having been restarted",
 	[FDOM_R_REQUEST] = "fencing was asked for",
-	[FDOM_R_ABSENT] = "not seen when quorum came back; it may have had the quorum disk's votes meanwhile",
+	[FDOM_R_ABSENT] = "not seen when quorum came back; it may have had the quorum device's votes meanwhile",
 };
 
 /* The same failure again and again is said loudly three times, then every twentieth time. */
@@ -55,7 +55,7 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 {
 	char why[FDOM_TEXT];
 
-	n->member = n->standing = n->local->returned = false;
+	n->member = n->standing = n->local->returned = n->local->confirmed_off = false;
 	n->v = (struct fdom_victim) {
 		.reason = reason,
 		.seq = ++d->domain.seq,

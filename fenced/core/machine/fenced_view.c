@@ -11,7 +11,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	fdom_storage_left(n, how);
 	if (how == CLU_LEFT_NODE && n->member && !n->external)
 		race = fdom_pair_lost(d, n);
-	n->present = n->yields = n->serves = false;
+	n->present = n->yields = n->serves = n->local->confirmed_off = false;
 	n->v.report = FDOM_REPORT_NONE;
 	n->local->renewal = (struct fdom_renewal){ 0 };
 	fdom_expel_left(d, n, how);

@@ -81,6 +81,7 @@ struct fdom_node_local {
 	bool stopped_serving; /* by its last storage report; outlasts its leave */
 	uint64_t cut_seq; /* no victim up to this number can reach its disks; sent again for each newcomer */
 	bool returned; /* its corosync has been back since its last fencing */
+	bool confirmed_off; /* by an operator, while it was absent and no victim */
 	uint32_t attempts_ok, attempts_failed; /* to fence it; for metrics */
 	uint64_t heard_ms; /* when its last storage report or fencing arrived */
 	uint64_t here_ms; /* since when it is present */
@@ -117,6 +118,9 @@ struct fdom_absent {
 	bool lost_since; /* ... quorum was lost since somebody has */
 	uint64_t lost_seq; /* ... first in this ring */
 	uint64_t counted_seq; /* ... the ring he said it in */
+	bool witness; /* this member has had quorum, and has seen no victim since */
+	bool newcomer; /* a node has joined in this step */
+	uint64_t wait_ms; /* this member is new, and lets a witness speak until then */
 };
 
 /* fenced_self_report.c */

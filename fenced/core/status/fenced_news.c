@@ -159,7 +159,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 	w->n.quorate = d->local.ring.quorate;
 	w->n.quorum_seq = d->local.ring.quorum.seq;
 	w->n.counting = d->local.absent.counting || !fdom_gate(d) || fdom_lease_obstacle(d);
-	w->n.watchdog = (char *)(fdom_is_member(d) && fdom_lease_obstacle(d) ? fdom_lease_obstacle(d) : d->local.lease.error);
+	w->n.watchdog = (char *)fdom_lease_trouble(d);
 	w->n.complete = d->domain.complete;
 	w->n.origin = d->local.origin;
 	w->n.nodeid = d->self;

@@ -4,9 +4,21 @@
 
 #include "fenced_status.h"
 
+#define FIRST_ACK_MS 2000 /* several periods of renewal */
+
 static unsigned long long seconds_until(const struct fdom *d, uint64_t ms)
 {
 	return ms > d->now_ms ? (ms - d->now_ms + 999) / 1000 : 1;
+}
+
+/* A node that renews its lease, but acknowledges nothing, has lent its vote. NULL: there is none. */
+static const struct fdom_node *lender(const struct fdom *d)
+{
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n->present && n->local->renewal.stamp_ms && !n->local->renewal.acked_ms &&
+			d->now_ms >= n->local->here_ms + FIRST_ACK_MS)
+			return n;
+	return NULL;
 }
 
 static void lease_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
@@ -16,6 +28,9 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, struct c
 	if (end_ms == CLU_NEVER && fdom_loan_is_held_by(d, n->nodeid))
 		clu_buf_str(ret, "it ran on when this node left, and may still be serving with this node's vote; start the cluster "
 				 "there, or confirm that it is off");
+	else if (end_ms == CLU_NEVER && lender(d))
+		clu_buf_printf(ret, "its watchdog does not count, since %s has lent its vote to a node that ran on when it left; start "
+				    "the cluster on the missing nodes, or confirm that they are off", fdom_name(d, lender(d)->nodeid));
 	else if (end_ms == CLU_NEVER && d->local.lease.voters.arbiter)
 		clu_buf_str(ret, "its watchdog counts only for a majority of the nodes, or for half of them with the vote of qnetd; "
 				 "see cman_tool status");
@@ -23,7 +38,7 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, struct c
 		clu_buf_str(ret, "its watchdog counts only while fenced runs on a majority of the nodes, without those that have "
 				 "lent their vote; see fence_tool ls on the others");
 	else
-		clu_buf_printf(ret, "its watchdog has reset it within %llu s", seconds_until(d, end_ms));
+		clu_buf_printf(ret, "it may still run; its watchdog resets it within %llu s", seconds_until(d, end_ms));
 	if (n->v.attempts)
 		clu_buf_printf(ret, "; last attempt of the other methods: %s", n->v.text);
 }

@@ -175,6 +175,96 @@ static void test_newcomer_counts_nobody(void **state)
 	fw_done(&w);
 }
 
+static void stop(uint32_t id)
+{
+	fw_event(&w, id, &(struct clu_event){ .type = CLU_EV_SHUTDOWN });
+	fw_pump(&w);
+	fw_crash(&w, id);
+}
+
+/* Two and two with qnetd. n1 and n2 have stopped in order. */
+static void one_room(const char *agent)
+{
+	struct clu_buf xml = CLU_BUF_INIT;
+
+	fw_init(&w, 4, "");
+	w.votes_needed = 2;
+	clu_buf_str(&xml, "<cluster name='t' config_version='1'><qdevice host='q'/><clusternodes>");
+	for (unsigned i = 1; i <= 4; i++)
+		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence><method name='m'><device name='d' port='%u'/>"
+			"</method></fence></clusternode>", i, i, i);
+	clu_buf_printf(&xml, "</clusternodes><fencedevices><fencedevice name='d' agent='%s'/></fencedevices></cluster>", agent);
+	fw_configure(&w, clu_buf_text(&xml));
+	clu_buf_free(&xml);
+	fw_all_join(&w);
+	stop(1);
+	stop(2);
+}
+
+static void quorum_for_room(uint32_t id, bool quorate)
+{
+	const uint32_t up[] = { 3, 4 };
+
+	w.n[id].said_quorate = quorate;
+	fw_event(&w, id, &(struct clu_event){ .type = CLU_EV_QUORUM,
+		.u.quorum = { .quorate = quorate, .ring = { 3, w.ring }, .nodes = up, .n_nodes = 2 } });
+	fw_pump(&w);
+}
+
+static void expect_room_spared(bool spared)
+{
+	fw_advance(&w, 4000);
+	assert_int_equal(!fw_victim(&w, 3, 1), spared);
+	assert_int_equal(!fw_victim(&w, 3, 2), spared);
+	assert_false(w.n[3].news->counting || w.n[4].news->counting);
+	fw_done(&w);
+}
+
+/* n4 joins the domain before or after n3 has the vote of qnetd, and gets that vote before or after n3. */
+static void test_a_witness_spares_the_stopped_room(void **state)
+{
+	for (unsigned order = 0; order < 3; order++) {
+		one_room("fence_apc");
+		stop(4);
+		w.votes_needed = 3;
+		if (order == 0) {
+			fw_start(&w, 4);
+			assert_int_equal(fw_ask(&w, 4, "join", 0, true), 0);
+			quorum_for_room(4, true);
+			quorum_for_room(3, true);
+		} else if (order == 1) {
+			w.n[4].up = true;
+			fw_change(&w);
+			quorum_for_room(3, true);
+			w.no_quorum_event = true;
+			w.ring -= 4; /* the start of a daemon makes no new ring */
+			fw_start_daemon(&w, 4);
+			quorum_for_room(4, false);
+			assert_int_equal(fw_ask(&w, 4, "join", 0, true), 0);
+			quorum_for_room(4, true);
+		} else {
+			w.votes_needed = 2;
+			fw_start(&w, 4);
+			assert_int_equal(fw_ask(&w, 4, "join", 0, true), 0);
+		}
+		expect_room_spared(true);
+	}
+}
+
+static void test_no_witness_after_a_failure_or_with_fabric_fencing(void **state)
+{
+	for (unsigned fabric = 0; fabric < 2; fabric++) {
+		one_room(fabric ? "fence_brocade" : "fence_apc");
+		if (fabric)
+			stop(4);
+		else
+			fw_crash(&w, 4);
+		fw_start(&w, 4);
+		assert_int_equal(fw_ask(&w, 4, "join", 0, true), 0);
+		expect_room_spared(false);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -185,6 +275,8 @@ int main(void)
 		cmocka_unit_test(test_late_quorum_is_no_second_reason),
 		cmocka_unit_test(test_an_old_word_is_said_again),
 		cmocka_unit_test(test_newcomer_counts_nobody),
+		cmocka_unit_test(test_a_witness_spares_the_stopped_room),
+		cmocka_unit_test(test_no_witness_after_a_failure_or_with_fabric_fencing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

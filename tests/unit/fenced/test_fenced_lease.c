@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "fdom_world.h"
+#include "fenced_lease.h"
 
 #define LEASE_MS 20000
 #define WAIT_MS 36210 /* (20 s + 3 x 5 s + 0.5 s) x 1.02 */
@@ -446,12 +447,55 @@ static void test_the_last_node_gets_a_lease_from_the_operator(void **state)
 	fw_done(&w);
 }
 
+static void test_the_last_node_keeps_its_lease_beside_a_fenced_one(void **state)
+{
+	split_rooms();
+	expect_fenced_after(2, HALF_WAIT_MS);
+	assert_string_equal(w.n[1].news->watchdog, "");
+	vote(1, false);
+	assert_non_null(strstr(fdom_lease_trouble(w.n[1].d), "fence_ack_manual"));
+	assert_int_equal(fw_ask(&w, 1, "ack", 1, true), -ENOENT);
+	assert_int_equal(fw_ask(&w, 1, "ack", 2, true), 0);
+	fw_advance(&w, HALF_WAIT_MS);
+	assert_true(is_fed(1));
+	assert_string_equal(w.n[1].news->watchdog, "");
+	assert_string_equal(fw_last(&w, 1, 2)->agent, "fence_watchdog");
+	/* The word ends when the node has been back. */
+	fw_crash(&w, 2);
+	fw_side(&w, 2, 0);
+	fw_start(&w, 2);
+	fw_crash(&w, 2);
+	fw_advance(&w, HALF_WAIT_MS);
+	assert_false(is_fed(1));
+	fw_done(&w);
+}
+
+static void test_the_wait_names_a_member_that_has_lent_its_vote(void **state)
+{
+	fw_init(&w, 4, "");
+	w.opt.loan_file = "/loans";
+	w.votes_needed = 2;
+	configure("<qdevice host='q'/>", DOG, "");
+	fw_start(&w, 1);
+	fw_start(&w, 2);
+	assert_true(fdom_remember_loans(w.n[2].d, "hawser loans 1\n3\n4\n"));
+	for (uint32_t id = 1; id <= 2; id++) {
+		vote(id, true);
+		assert_int_equal(fw_ask(&w, id, "join", 0, true), 0);
+	}
+	fw_advance(&w, 30000);
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "n2 has lent its vote"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_the_half_with_the_vote_feeds_and_fences),
 		cmocka_unit_test(test_a_break_in_the_vote_begins_the_wait_anew),
 		cmocka_unit_test(test_a_late_vote_renews_no_lease),
+		cmocka_unit_test(test_the_last_node_keeps_its_lease_beside_a_fenced_one),
+		cmocka_unit_test(test_the_wait_names_a_member_that_has_lent_its_vote),
 		cmocka_unit_test(test_the_last_node_gets_a_lease_from_the_operator),
 		cmocka_unit_test(test_a_minority_starves_and_the_majority_feeds_on),
 		cmocka_unit_test(test_the_wait_ends_a_run_at_a_dead_bmc),

@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "ccs_tool.h"
@@ -42,21 +43,47 @@ xmlNode *ccs_arbiter_set(struct ccs_doc *d, const char *host)
 	return qdevice;
 }
 
+/* Without a running cluster, no node counts as absent. */
+static bool is_absent(const xmlNode *node, struct ccsd_members members)
+{
+	const unsigned long nodeid = strtoul(ccs_doc_attr(node, "nodeid"), NULL, 10);
+
+	for (unsigned i = 0; i < members.n; i++)
+		if (members.nodeid[i] == nodeid)
+			return false;
+	return members.n > 0;
+}
+
+/* The members, then "--" and the absent nodes. */
+static void list_nodes(const xmlNode *root, const char *ret[CLU_MAX_NODES + 1])
+{
+	const xmlNode *first = ccs_doc_child(ccs_doc_child(root, "clusternodes"), "clusternode");
+	const struct ccsd_members members = ccs_tool_members();
+	unsigned n = 0;
+
+	for (const xmlNode *k = first; k && n < CLU_MAX_NODES; k = k->next)
+		if (k->type == XML_ELEMENT_NODE && !is_absent(k, members))
+			ret[n++] = ccs_doc_attr(k, "name");
+	ret[n++] = "--";
+	for (const xmlNode *k = first; k && n <= CLU_MAX_NODES; k = k->next)
+		if (k->type == XML_ELEMENT_NODE && is_absent(k, members))
+			ret[n++] = ccs_doc_attr(k, "name");
+}
+
 int ccs_arbiter_certify(const xmlNode *root, const char *only)
 {
-	const xmlNode *qdevice = ccs_doc_child(root, "qdevice"), *nodes = ccs_doc_child(root, "clusternodes");
+	const xmlNode *qdevice = ccs_doc_child(root, "qdevice");
 	const char *host = ccs_doc_attr(qdevice, "host"), *port = ccs_doc_attr(qdevice, "port");
 	char program[PATH_MAX], folder[PATH_MAX];
-	const char *argv[5 + CLU_MAX_NODES + 1] = { program, folder, ccs_doc_attr(root, "name"), host, *port ? port : "5403" };
+	const char *argv[5 + CLU_MAX_NODES + 2] = { program, folder, ccs_doc_attr(root, "name"), host,
+		*port ? port : "5403", only };
 	struct clu_buf said = CLU_BUF_INIT;
-	unsigned n = 5;
 	int r;
 
 	snprintf(program, sizeof(program), "%s/hawser-arbiter", clu_path(CLU_PATH_LIBEXEC));
 	snprintf(folder, sizeof(folder), "%s/qnetd/%s", clu_path(CLU_PATH_KEYS), host);
-	for (const xmlNode *k = ccs_doc_child(nodes, "clusternode"); k && n < 5 + CLU_MAX_NODES; k = k->next)
-		if (k->type == XML_ELEMENT_NODE && (!only || !strcmp(only, ccs_doc_attr(k, "name"))))
-			argv[n++] = ccs_doc_attr(k, "name");
+	if (!only)
+		list_nodes(root, argv + 5);
 	r = clu_capture(argv, INSTALL_S, &said, &said);
 	fputs(clu_buf_text(&said), stderr);
 	clu_buf_free(&said);

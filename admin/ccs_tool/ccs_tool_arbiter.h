@@ -8,7 +8,7 @@
 /* Makes the document name this arbiter in place of two_node. Its <qdevice>; NULL: host is no name or address. */
 xmlNode *ccs_arbiter_set(struct ccs_doc *d, const char *host);
 
-/* Starts the document's arbiter, and gives each node the certificate. 0 or a negative errno. */
+/* Starts the document's arbiter, and gives each node the certificate; an absent one may fail. 0 or a negative errno. */
 int ccs_arbiter_install(const struct ccs_doc *d);
 
 /* The part of ccs_arbiter_install() that touches machines: the arbiter, and the node `only` or with NULL all nodes. */

@@ -31,7 +31,8 @@ def serve_ssh(lab):
         return
     host = (box / "host").read_text()
     (box / "host").unlink()
-    done = subprocess.run(n2.command(["sh", "-c", (box / "command").read_text()]), input=(box / "in").read_bytes(),
+    command = "exit 255" if host in lab.unreachable else (box / "command").read_text()
+    done = subprocess.run(n2.command(["sh", "-c", command]), input=(box / "in").read_bytes(),
                           capture_output=True, timeout=120, check=False)
     if host in (ADDRESS, SECOND) and host not in lab.arbiters and not done.returncode:
         database = shutil.copytree(n2.path("/etc/corosync/qnetd/nssdb"), "%s/%s" % (lab.folder, host))
@@ -60,7 +61,7 @@ def pair():
     with lab_ccsd.make(2) as lab:
         conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm="", token=5000)
         lab_cluster.Cluster(lab, conf)
-        lab.arbiters = {}
+        lab.arbiters, lab.unreachable = {}, set()
         lab.boot()
         lab.nodes[0].write("/var/ssh/ssh", SSH, 0o755)
         lab.nodes[1].run("sh", "-c", "rm -rf /etc/corosync/qnetd && mkdir -p /etc/corosync/qnetd", check=True)
@@ -95,6 +96,21 @@ def test_an_update_ends_when_its_arbiter_votes(lab):
         done = lab.nodes[0].run("ccs_tool", "update", "/tmp/next.conf", timeout=120)
         members = json.loads(lab.nodes[1].run("cman_tool", "nodes", "--json", check=True).out)
         assert done.code == 0 and "arbiter" not in done.err and [m["qnetd_votes"] for m in members] == [1, 1], done
+
+
+def test_only_an_absent_node_may_miss_the_certificate(lab):
+    n1, n2 = lab.nodes
+    lab.unreachable = {"n2"}
+    done = set_up(lab, SECOND)
+    assert done.code == 1 and "root needs ssh" in done.err, done
+    n2.run("cman_tool", "leave", "-w", timeout=60, check=True)
+    wait_status(n1, nodes=1, quorate=True)
+    done = set_up(lab, SECOND)
+    assert done.code == 0 and "n2 is absent" in done.err, done
+    lab.unreachable = set()
+    n2.run("cman_tool", "join", "-w", timeout=60, check=True)
+    for node in lab.nodes:
+        wait_status(node, nodes=2, total_votes=3, config_state="applied")
 
 
 def test_the_last_node_goes_on_without_the_arbiter(lab):

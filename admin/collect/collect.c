@@ -67,8 +67,8 @@ static json_t *read_cluster(struct collector *c)
 static json_t *read_fence(struct collector *c)
 {
 	if (!c->reading)
-		return status_of_tool((const char *[]){ "fence_tool", "ls", "--json", NULL }, c->why);
-	return c->reading->fence ? fence_tool_json(c->reading->fence) : json_null();
+		return status_mark_unarmed(status_of_tool((const char *[]){ "fence_tool", "ls", "--json", NULL }, c->why));
+	return c->reading->fence ? status_mark_unarmed(fence_tool_json(c->reading->fence)) : json_null();
 }
 
 static json_t *read_outlook(struct collector *c)

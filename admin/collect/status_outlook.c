@@ -6,6 +6,7 @@
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_clock.h"
+#include "clu_fence_plan.h"
 #include "clu_table.h"
 #include "clu_votes.h"
 #include "problems_parts.h"
@@ -61,12 +62,11 @@ static json_t *fates_json(const Hawser__RgOutlook *o, const Hawser__RgAnswer *a)
 	return all;
 }
 
-/* By the version in force; 0: not known. */
-static uint32_t tie_winner(void)
+/* NULL: ccsd does not tell. */
+static struct clu_conf *conf_in_force(void)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	struct clu_buf errs = CLU_BUF_INIT;
-	struct clu_votes votes = { 0 };
 	struct clu_conf *conf = NULL;
 	Hawser__CcsdAnswer *a = NULL;
 	int r;
@@ -75,13 +75,57 @@ static uint32_t tie_winner(void)
 	q.force = true;
 	r = clu_client_once_pb("ccsd", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__ccsd_answer__descriptor,
 		(ProtobufCMessage **)&a);
-	if (r == 0 && a && clu_conf_parse(a->document.data, a->document.len, "cluster.conf", &conf, &errs) == 0)
-		clu_votes_read(conf, &votes);
+	if (r == 0 && a && clu_conf_parse(a->document.data, a->document.len, "cluster.conf", &conf, &errs) != 0)
+		conf = NULL;
 	if (a)
 		hawser__ccsd_answer__free_unpacked(a, NULL);
-	clu_conf_unref(conf);
 	clu_buf_free(&errs);
+	return conf;
+}
+
+/* By the version in force; 0: not known. */
+static uint32_t tie_winner(void)
+{
+	struct clu_conf *conf = conf_in_force();
+	struct clu_votes votes = { 0 };
+
+	if (conf)
+		clu_votes_read(conf, &votes);
+	clu_conf_unref(conf);
 	return votes.tie_winner;
+}
+
+static bool has_watchdog_method(struct clu_conf *conf, const char *node)
+{
+	struct fence_plan *plan = NULL;
+	bool found = false;
+
+	if (fence_plan_build(conf, node, FENCE_PLAN_FENCE, 0, &plan) < 0)
+		return false;
+	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++)
+		found |= !m->error && m->cuts == FENCE_CUTS_WATCHDOG;
+	fence_plan_free(plan);
+	return found;
+}
+
+json_t *status_mark_unarmed(json_t *fence)
+{
+	bool armed = false, unarmed = false;
+	struct clu_conf *conf;
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(json_object_get(fence, "nodes"), i, node) {
+		armed |= GET(node, "watchdog_ms") != NULL;
+		unarmed |= is_set(node, "member") && !GET(node, "watchdog_ms");
+	}
+	/* If none is armed, this node reports its own. */
+	conf = armed && unarmed ? conf_in_force() : NULL;
+	json_array_foreach(json_object_get(fence, "nodes"), i, node)
+		if (conf && is_set(node, "member") && !GET(node, "watchdog_ms") && has_watchdog_method(conf, text_of(node, "name")))
+			json_object_set_new(node, "watchdog_unarmed", json_true());
+	clu_conf_unref(conf);
+	return fence;
 }
 
 static json_t *findings_json(const Hawser__RgOutlook *o)

@@ -37,6 +37,9 @@ json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
  */
 json_t *status_outlook(bool recheck);
 
+/* Sets "watchdog_unarmed" in the nodes of fence_tool's JSON, and returns that. */
+json_t *status_mark_unarmed(json_t *fence);
+
 /* For a rehearsal: the findings of a new preflight check, as in the outlook. None if rgmanager does not answer. */
 json_t *status_findings(void);
 bool status_start_would_fail(const json_t *findings, const char *service, const char *node, struct clu_buf *ret); /* says why */

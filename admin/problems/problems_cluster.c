@@ -392,18 +392,45 @@ static void victim(struct problems *p, const json_t *node)
 	problem_since(f, number_of(node, "since_us") / 1000000);
 }
 
+static void own_watchdog(struct problems *p)
+{
+	/* Without a majority of the nodes, a lease depends on qnetd or on an operator. */
+	const bool few = 2 * json_array_size(GET(p->fence, "members")) <= json_array_size(GET(GET(p->state, "cluster"), "nodes"));
+	json_t *f = problem_add(p, PROBLEM_WARNING, "watchdog", ABOUT("node", p->node),
+		few ? "The watchdog of %s is not in order" : "%s has no armed watchdog", p->node);
+
+	problem_cause(f, "%s", text_of(p->fence, "watchdog_error"));
+	if (few)
+		problem_remedy(f, "start the missing nodes, or run fence_ack_manual for each" PROBLEM_ONLY_IF_OFF);
+	else
+		problem_remedy(f, "load the driver of its watchdog, and stop any other program that holds the device");
+}
+
+static void watchdogs(struct problems *p)
+{
+	const json_t *node;
+
+	if (*text_of(p->fence, "watchdog_error"))
+		own_watchdog(p);
+	EACH(node, GET(p->fence, "nodes")) {
+		const char *name = text_of(node, "name");
+		json_t *f;
+
+		if (!is_set(node, "watchdog_unarmed") || text_is(node, "name", p->node))
+			continue;
+		f = problem_add(p, PROBLEM_WARNING, "watchdog", ABOUT("node", name), "%s has no armed watchdog", name);
+		problem_cause(f, "its watchdog method cannot fence it");
+		problem_remedy(f, "fence_tool ls on %s gives the reason", name);
+	}
+}
+
 void problems_of_nodes(struct problems *p)
 {
 	const json_t *node;
-	json_t *f;
 
 	if (!p->quorate)
 		return;
-	if (*text_of(p->fence, "watchdog_error")) {
-		f = problem_add(p, PROBLEM_WARNING, "watchdog", ABOUT("node", p->node), "%s has no armed watchdog", p->node);
-		problem_cause(f, "%s", text_of(p->fence, "watchdog_error"));
-		problem_remedy(f, "load the driver of its watchdog, and stop any other program that holds the device");
-	}
+	watchdogs(p);
 	EACH(node, GET(p->fence, "victims"))
 		victim(p, node);
 	EACH(node, GET(GET(p->state, "cluster"), "nodes")) {

@@ -119,6 +119,7 @@ static void each_state_has_its_problems(void **state)
 			"The nodes run different versions of cluster.conf" },
 		{ "{'alerts':{'missing':true,'failing':[{'name':'a','error':'b'}]}}",
 			"n1 sends no alerts|Alerts do not reach a" },
+		{ "{'fence':{'nodes':[{'name':'n2','watchdog_unarmed':true},{'name':'n3'}]}}", "n2 has no armed watchdog" },
 		{ "{'unsent':[2]}", "An edit of cluster.conf on n2 was not sent" },
 		{ "{" N3_AWAY "}", "n3 is offline|" AT_RISK },
 		{ "{" N3_AWAY ",'quorum':{'device_votes':1}}", "n3 is offline" },
@@ -207,6 +208,8 @@ static void a_remedy_has_all_its_steps(void **state)
 		{ "{'cluster':{'maintenance':'on; x','services':[{'name':'service:web','state_name':'stopped'}]}}",
 			"maintenance off; clusvcadm -e web" },
 		{ "{'fence':{'victims':[{'name':'n3','state':'fencing','attempts':0}]}}", "wait for the fence agent" },
+		{ "{'fence':{'members':[1,2,3],'watchdog_error':'a'}}", "load the driver" },
+		{ "{'fence':{'members':[1],'watchdog_error':'a'}}", "start the missing nodes" },
 		{ "{'quorum':{'config_state':'restart'}}", "a node that restarts may be unable to join" },
 		{ "{" SERVICE("'state_name':'started','owner':'n2','waits_for':'the stop of fs:a'") "}", "log on n2" },
 	};

@@ -100,12 +100,13 @@ def test_an_update_ends_when_its_arbiter_votes(lab):
 
 def test_only_an_absent_node_may_miss_the_certificate(lab):
     n1, n2 = lab.nodes
+    host = re.search('<qdevice host="([^"]*)', n1.read(lab_conf.CLUSTER_CONF))[1]
     lab.unreachable = {"n2"}
-    done = set_up(lab, SECOND)
+    done = set_up(lab, host)
     assert done.code == 1 and "root needs ssh" in done.err, done
     n2.run("cman_tool", "leave", "-w", timeout=60, check=True)
     wait_status(n1, nodes=1, quorate=True)
-    done = set_up(lab, SECOND)
+    done = set_up(lab, host)
     assert done.code == 0 and "n2 is absent" in done.err, done
     lab.unreachable = set()
     n2.run("cman_tool", "join", "-w", timeout=60, check=True)

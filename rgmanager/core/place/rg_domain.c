@@ -75,9 +75,8 @@ uint32_t rg_place(const struct rg_rm *rm, const struct rg_policy *p, struct rg_p
 	unsigned n_online = 0;
 	const struct rg_place *best = NULL;
 
-	/* A node that failed to start the service is still an online node of its domain. */
 	for (unsigned i = 0; i < n && n_online < CLU_MAX_NODES; i++)
-		if (places[i].why == RG_FITS || places[i].why == RG_TRIED)
+		if (places[i].why == RG_FITS || (places[i].why == RG_TRIED && places[i].outranks))
 			online[n_online++] = places[i].nodeid;
 	for (unsigned i = 0; i < n; i++) {
 		struct rg_place *q = &places[i];

@@ -45,6 +45,7 @@ struct rg_place {
 	enum rg_why_not why;	/* RG_FITS, or why the caller excludes it */
 	unsigned active;	/* services that run or start there, without the one in question */
 	bool has_exclusive;
+	bool outranks;		/* COMPAT: with RG_TRIED, the nodes behind it in an ordered domain are equal, as in protocol 7 */
 	int affinity;		/* preferences that the node meets, less those that it breaks */
 	const char *other;	/* the service that the reason speaks of */
 	const char *displaced;	/* a service that has to give way before a start there; NULL: none */

@@ -33,9 +33,12 @@ static const struct resource *present_name(const struct rules *r, const struct r
 /* A frozen service keeps its former name on its node. Meanwhile another service may be given that name. */
 static void name_heir(struct sim_world *w, unsigned node, const char *old, const char *now)
 {
-	const struct resource *heir = sim_resource_make(w, now);
+	struct resource *heir = sim_resource_make(w, now);
+	const struct resource *former = sim_resource(w, old);
 	struct rules *r = w->rules;
 
+	if (heir && former)
+		heir->failed |= former->failed;
 	for (struct resource *s = r->res; heir && s < r->res + r->n_res; s++)
 		if (s->active & SIM_BIT(node) && !strcmp(present_name(r, s, node)->name, old))
 			s->heir[node] = (unsigned)(heir - r->res) + 1;

@@ -258,7 +258,7 @@ DAILY_TASKS = {
     "freeze": "clusvcadm -Z disk; again clustat --availability; again clustat --resources; clusvcadm -U disk",
     "change": "again ccs_tool set service:disk recovery=relocate; ccs_tool history; again ccs_tool rollback -y 1",
     "add a service": """echo '<service name="mail"><ip address="10.78.0.201/24"/></service>' >mail.xml
-        again ccs_tool put mail.xml; await "grep 'mail: starting -> started' /var/log/cluster/rgmanager.log"
+        again ccs_tool put mail.xml; await 'sleep 9; clustat | grep "service:mail.*started"'
         again ccs_tool remove service:mail""",
     "maintenance mode": """again ccs_tool maintenance on; await 'sleep 9; clustat | grep "Maintenance: on"'
         again ccs_tool maintenance off; await 'sleep 9; clustat >said && ! grep Maintenance: said'""",

@@ -260,7 +260,8 @@ DAILY_TASKS = {
     "add a service": """echo '<service name="mail"><ip address="10.78.0.201/24"/></service>' >mail.xml
         again ccs_tool put mail.xml; await 'sleep 9; clustat | grep "service:mail.*started"'
         again ccs_tool remove service:mail""",
-    "maintenance mode": """again ccs_tool maintenance on; await 'sleep 9; clustat | grep "Maintenance: on"'
+    "maintenance mode": """clusvcadm --drain 10.78.0.5  # the client has no rgmanager that could report
+        again ccs_tool maintenance on; await 'sleep 9; clustat | grep "Maintenance: on"'
         again ccs_tool maintenance off; await 'sleep 9; clustat >said && ! grep Maintenance: said'""",
     "key": """export EDITOR="sed -i '/keyfile/!s,<cman ,&keyfile=\\"/etc/cluster/keys/second.key\\" ,'"
         again ccs_tool edit -y""",

@@ -46,10 +46,18 @@ def check_dry_run(admin: Admin, typed: str, predicted: Any, code: int, before: d
                      "by the dry run of %s, %s runs on %s, but it runs on %s" % (typed, workload, wanted, now))
 
 
+def copies_are_in_sync(admin: Admin, node: Any) -> bool:
+    services = (admin.ask_json(node, "clustat") or {}).get("services", ())
+    return all(s["replica"]["in_sync"] for s in services if "replica" in s and s["state_name"] == "started")
+
+
 def clusvcadm(admin: Admin, words: list[str], effect: Callable[[], object]) -> None:
     """EFFECT must hold after a success without a warning."""
     admin.rest()
     node, typed = admin.terminal(), "clusvcadm " + " ".join(words)
+    # A copy that catches up between the dry run and the command changes the answer.
+    if admin.quiet and admin.site.shape.replicated:
+        within(10, lambda: copies_are_in_sync(admin, node))
     before = {w: runs_on(admin, w) for w in admin.site.workloads
               if life_file.asks_for(admin.site.conf, w) and parts(admin, w)}
     predicted = admin.ask_json(node, "clusvcadm", *(w for w in words if w != "--wait"), "--dry-run")

@@ -9,6 +9,8 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Callable, Collection, Iterator, NamedTuple
 
+from hawserlab import lab_release
+
 from . import (life_advice, life_backups, life_copies, life_file, life_hands, life_packages, life_power, life_proof,
                life_tasks, life_updates, life_world)
 from .life_admin import FAULTS, STEPS, Admin, Limits, Skipped, within
@@ -150,7 +152,8 @@ class Life:
             for workload, package in life_packages.used(self.site.shape).items():
                 if within(self.limits.look, lambda: runs(node, workload)):
                     continue
-                if not any(life_file.may_run(conf, workload, node.name) for conf in self.admin.files):
+                if (lab_release.has(node, self.site.stage)
+                        and not any(life_file.may_run(conf, workload, node.name) for conf in self.admin.files)):
                     self.judge.report(2, "own server stopped", "%s of %s was stopped, although that node is outside "
                                       "the domain" % (package.name, node.name))
                 self.admin.type(node, "systemctl", "restart", package.unit)

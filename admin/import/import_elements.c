@@ -138,7 +138,7 @@ static void write_drbd(struct import_rsc *p)
 	if (file.value && strcmp(file.value, "/etc/drbd.conf"))
 		import_differs(file.xml, "drbd", "Hawser's agent reads /etc/drbd.conf. Include this file there.");
 	import_differs(p->xml, "drbd",
-		"Hawser's own agent runs it. That mode is experimental. "
+		"Hawser's own agent runs it. "
 		"In DRBD's configuration, replace crm-fence-peer.sh by Hawser's drbd-fence-peer. "
 		"Name the first primary with \"clusvcadm -e SERVICE -m NODE --accept-loss\".");
 }

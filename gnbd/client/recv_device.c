@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -16,6 +17,8 @@
 #include "recv.h"
 
 #define DEAD_WAIT_MS 2000u
+#define JOIN_MS 3000u
+#define JOIN_PAUSE_MS 250
 
 static void say(struct recv_device *d, enum recv_said what, int32_t result, const void *data, size_t len)
 {
@@ -310,6 +313,17 @@ void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data
 
 /* ---- start ---- */
 
+/* The server hears a moment later that this node has joined the fence domain, and says -EAGAIN until then. */
+static void connect_first(struct recv_attempt *a)
+{
+	const uint64_t until_ms = nbd_now_ms() + JOIN_MS;
+
+	for (recv_connect(a); a->error == -EAGAIN && nbd_now_ms() < until_ms; recv_connect(a)) {
+		recv_attempt_clear(a);
+		(void)poll(NULL, 0, JOIN_PAUSE_MS);
+	}
+}
+
 static int make_device(struct recv_device *d, struct recv_record *ret, struct clu_buf *why)
 {
 	struct recv_attempt *a = &d->attempt;
@@ -318,7 +332,7 @@ static int make_device(struct recv_device *d, struct recv_record *ret, struct cl
 
 	a->s = d->s;
 	a->deadline_ms = 2 * RECV_CONNECT_MS;
-	recv_connect(a);
+	connect_first(a);
 	if (a->error || !a->offer.exported) {
 		if (a->error)
 			clu_buf_str(why, clu_buf_text(&a->why));

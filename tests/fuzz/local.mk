@@ -81,7 +81,8 @@ fuzz_cman_peer_LDADD = libcmantake.la
 fuzz_cman_peer_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 
 FUZZ_TARGETS += fuzz_ccs_old fuzz_ccsd_history
-fuzz_ccs_old_SOURCES = tests/fuzz/fuzz_ccs_old.c admin/ccs_tool/ccs_tool_upgrade.c admin/ccs_tool/ccs_tool_doc.h admin/ccs_tool/ccs_tool_doc.c $(FUZZ_MAIN)
+fuzz_ccs_old_SOURCES = tests/fuzz/fuzz_ccs_old.c admin/ccs_tool/ccs_tool_upgrade.c admin/ccs_tool/ccs_tool_options.c \
+	admin/ccs_tool/ccs_tool_doc.h admin/ccs_tool/ccs_tool_doc.c $(FUZZ_MAIN)
 fuzz_ccs_old_CPPFLAGS = $(ADMIN_CPPFLAGS)
 fuzz_ccs_old_LDADD = libccstext.la libclubase.la $(XML_LIBS)
 fuzz_ccs_old_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)

@@ -72,10 +72,10 @@ class Disk:
             os.unlink(path)
 
 
-def conf(disk, heuristic=""):
+def conf(disk):
     return lab_conf.cluster_conf(
         2, cman='<quorumd device="%s" cman_label="lab" interval="1" tko="3" votes="1" status_file="/run/qdisk-status">'
-        '%s</quorumd>' % (disk.path, heuristic), rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+        '</quorumd>' % disk.path, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
 
 
 def has_votes(node):
@@ -279,7 +279,8 @@ def test_heuristics_decide_a_split(cluster, disk):
     settle(cluster, disk)
     n1 = cluster.lab.nodes[0]
     assert "cannot change while qdiskd runs" in n1.run("ccs_tool", "set", "quorumd", "tko_up=9", timeout=30).err
-    text = lab_conf.raise_version(conf(disk, '<heuristic program="ping -c1 -w1 %s" score="2" interval="1" tko="2"/>' % ROUTER))
+    heuristic = '<heuristic program="ping -c1 -w1 %s" score="2" interval="1" tko="2"/>' % ROUTER
+    text = lab_conf.raise_version(n1.read(lab_conf.CLUSTER_CONF)).replace("</quorumd>", heuristic + "</quorumd>")
     n1.write(lab_conf.CLUSTER_CONF + ".new", text, 0o640)
     n1.run("ccs_tool", "update", lab_conf.CLUSTER_CONF + ".new", timeout=30, check=True)
     for node in cluster.lab.nodes:

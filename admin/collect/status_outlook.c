@@ -113,15 +113,14 @@ json_t *status_mark_unarmed(json_t *fence)
 	bool armed = false, unarmed = false;
 	struct clu_conf *conf;
 	json_t *node;
-	size_t i;
 
-	json_array_foreach(json_object_get(fence, "nodes"), i, node) {
+	EACH(node, GET(fence, "nodes")) {
 		armed |= GET(node, "watchdog_ms") != NULL;
 		unarmed |= is_set(node, "member") && !GET(node, "watchdog_ms");
 	}
 	/* If none is armed, this node reports its own. */
 	conf = armed && unarmed ? conf_in_force() : NULL;
-	json_array_foreach(json_object_get(fence, "nodes"), i, node)
+	EACH(node, GET(fence, "nodes"))
 		if (conf && is_set(node, "member") && !GET(node, "watchdog_ms") && has_watchdog_method(conf, text_of(node, "name")))
 			json_object_set_new(node, "watchdog_unarmed", json_true());
 	clu_conf_unref(conf);

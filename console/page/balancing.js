@@ -125,7 +125,7 @@ function restartWarning({ state, partner_state: partner, partner_health: health,
     : "No partner can take over. Clients get no answer until pulse is back.";
 }
 
-/** @param {string} node @param {NonNullable<State["pulse"]>} pulse */
+/** @param {string} node @param {NonNullable<import("./types.js").State["pulse"]>} pulse */
 function failoverSection(node, { state, partner_state: partner, failover_services: services = [], file_state: file }) {
   /** @type {import("./model.js").Status} */
   let status = { tone: ["starting", "stopping"].includes(state) ? "busy" : "warn", word: state === "standby" ? "not running" : state };

@@ -51,7 +51,7 @@ void fdom_absent_gained(struct fdom *d)
 	}
 	/* Others may have heard of it sooner, and have said it already. A newcomer knows nothing that could be outdated. */
 	d->local.absent.counting = d->settings.disk && fdom_is_member(d) &&
-		(d->local.absent.lost_since || d->local.absent.counted_seq != d->local.ring.quorum.seq);
+				   (d->local.absent.lost_since || d->local.absent.counted_seq != d->local.ring.quorum.seq);
 	d->local.absent.wait_ms = 0;
 	if (d->local.lease.voters.arbiter && !d->local.stateful && d->domain.complete && fdom_next_member(&d->domain, d->self))
 		d->local.absent.wait_ms = d->now_ms + WITNESS_MS;

@@ -30,7 +30,8 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, struct c
 				 "there, or confirm that it is off");
 	else if (end_ms == CLU_NEVER && lender(d))
 		clu_buf_printf(ret, "its watchdog does not count, since %s has lent its vote to a node that ran on when it left; start "
-				    "the cluster on the missing nodes, or confirm that they are off", fdom_name(d, lender(d)->nodeid));
+				    "the cluster on the missing nodes, or confirm that they are off",
+			fdom_name(d, lender(d)->nodeid));
 	else if (end_ms == CLU_NEVER && d->local.lease.voters.arbiter)
 		clu_buf_str(ret, "its watchdog counts only for a majority of the nodes, or for half of them with the vote of qnetd; "
 				 "see cman_tool status");

@@ -132,7 +132,7 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)
 			set_refusal(rg, s, "");
-		/* Services exchange their resources. A stopped one has no claims. Those of a shared disk end with the node's report. */
+		/* Services exchange resources. A stopped one has no claims; those of a shared disk end with the node's report. */
 		if (rg->claims_checked != rg->cluster.version || rg->claims_under_way || !rg_claims_deadlock(&rg->cluster, s))
 			return false;
 		restart(rg, s);

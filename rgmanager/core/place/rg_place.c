@@ -145,7 +145,7 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 		const struct rg_node *n = &c->nodes[i];
 		struct rg_place *q = &places[i];
 
-		*q = (struct rg_place){ .nodeid = n->nodeid, .why = rg_node_excluded(c, s, n), .outranks = !rg_has(c, RG_F_ANSWERS) };
+		*q = (struct rg_place){ n->nodeid, rg_node_excluded(c, s, n), .outranks = !rg_has(c, RG_F_ANSWERS) };
 		q->active = n->active - (active && s->owner == n->nodeid);
 		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
 	}

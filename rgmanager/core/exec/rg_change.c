@@ -125,15 +125,14 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 	if (!l->change || !l->next || !l->tree)
 		return false;
 	/* It waits for the unfreeze, as the frozen service's own new definition does. */
-	if (rg_frozen_dependent(&rg->cluster, s))
-		return false;
-	if (rg_change_awaits_answers(rg, s))
+	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s))
 		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)
 			set_refusal(rg, s, "");
 		/* Services exchange resources. A stopped one has no claims; those of a shared disk end with the node's report. */
-		if (rg->claims_checked != rg->cluster.version || rg->claims_under_way || !rg_claims_deadlock(&rg->cluster, s))
+		if (!rg_claims_deadlock(&rg->cluster, s) ||
+			(s->policy->contested && (rg->claims_checked != rg->cluster.version || rg->claims_under_way)))
 			return false;
 		restart(rg, s);
 	} else if (l->change == RG_CHANGE_NEW) {

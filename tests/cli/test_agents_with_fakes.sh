@@ -496,7 +496,7 @@ sed "s|@sbindir@|$tmp/bin|; s|/proc/misc|$tmp/misc|" "$agents/hawser/lvm.in" >"$
 chmod +x "$tmp/resource/hawser/lvm"
 fake bin/cman_tool <<'END'
 case $1 in
-status) printf 'Quorum: 2 %s\nNode name: n1.example\n' "$(cat $state)" ;;
+status) printf '"quorate": %s,\n"node_name": "n1.example",\n' "$(grep -s . $state || echo true)" ;;
 nodes) printf 'M n1.example \nM n2.example \nX n3.example \n' ;;
 esac
 END
@@ -539,7 +539,7 @@ tags()
 	[ "$(paste -sd , "$tmp/lvm.state")" = "$2" ] || { echo "FAILED: $5 with the tags $1 leaves $(cat "$tmp/lvm.state")"; status=1; }
 }
 : >"$tmp/active"
-echo 'Activity blocked' >"$tmp/cman_tool.state"
+echo false >"$tmp/cman_tool.state"
 tags n3.example n3.example 1 "no quorum" start
 : >"$tmp/cman_tool.state"
 tags n2.example n2.example 1 "belongs to n2.example" start

@@ -96,8 +96,8 @@ def test_storage(node, tmp_path, kind):
 @pytest.mark.skipif(not os.path.exists("/sbin/lvm"), reason="needs the package lvm2")
 def test_lvm_tags_in_real_metadata(node, tmp_path):
     install_fakes(node)
-    node.write("/run/cman_tool", "#!/bin/sh\n[ $1 = status ] && echo 'Node name: n1' || printf 'M n1\\nM n2\\nX n3\\n'",
-               0o755)
+    node.write("/run/cman_tool", """#!/bin/sh
+[ $1 = status ] && echo '"node_name": "n1", "quorate": true' || printf 'M n1\\nM n2\\nX n3\\n'""", 0o755)
     sh(node, "mount --bind /run/cman_tool $(sed -n 's/^cman_tool=//p' %slvm)" % AGENTS)
     a = Resource(node, "lvm", "l", dict(vg_name="vg", lv_name="data1"))
 

@@ -8,7 +8,7 @@ from hawservm import vm_light
 
 pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="by hand: HAWSER_VM_ROUNDS=1")
 CMAN_TOOL = """#!/bin/sh
-[ $1 = status ] && echo 'Node name: n1' || printf 'M n1 \\nM n2 \\nX n3 \\n'
+[ $1 = status ] && echo '"node_name": "n1", "quorate": true' || printf 'M n1 \\nM n2 \\nX n3 \\n'
 """
 SHELL = """set -ex; export OCF_RESKEY_name=x OCF_RESKEY_CRM_meta_timeout=4000 OCF_CHECK_LEVEL=10
 agents=%s/libexec/hawser/resource/hawser

@@ -39,11 +39,6 @@ def stage_of(commit: str) -> str:
     return os.path.realpath(tree + "/build/stage")
 
 
-def has(node: Any, stage: str) -> bool:
-    """Are the files of STAGE on NODE?"""
-    return os.readlink(node.path(INSTALLED)) == os.path.realpath(stage)
-
-
 def install(node: Any, stage: str) -> None:
     """Puts the files of STAGE on NODE. What runs there goes on as it is."""
     os.symlink(os.path.realpath(stage), node.path(INSTALLED + ".new"))

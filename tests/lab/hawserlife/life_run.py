@@ -9,8 +9,6 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Callable, Collection, Iterator, NamedTuple
 
-from hawserlab import lab_release
-
 from . import (life_advice, life_backups, life_copies, life_file, life_hands, life_packages, life_power, life_proof,
                life_tasks, life_updates, life_world)
 from .life_admin import FAULTS, STEPS, Admin, Limits, Skipped, within
@@ -83,6 +81,13 @@ class Life:
         for future in self.admin.faults:
             future.result()
 
+    def restart_own_servers(self) -> None:
+        """The first start of the last release stops them. A site that upgrades has started them again long ago."""
+        within(self.limits.down, lambda: not self.admin.away() and self.admin.is_at_rest(2))
+        for node in (n for n in self.site.members if n not in self.site.domain()):
+            for package in life_packages.used(self.site.shape).values():
+                self.admin.type(node, "systemctl", "restart", package.unit)
+
     def boot(self) -> Outcome:
         self.site.lab.boot(*self.site.members)
         verdict = self.admin.ask(self.site.members[0], "ccs_config_validate", timeout=60)
@@ -92,6 +97,8 @@ class Life:
         life_hands.leave_enabled_units(self.admin)
         if self.site.shape.replicated:
             within(self.limits.down, lambda: life_copies.name_first_primary(self.admin), every=2)
+        if self.site.shape.released and self.site.shape.outside:
+            self.restart_own_servers()
         outcome = self.play(())
         if not outcome.is_sound:
             return outcome
@@ -152,8 +159,7 @@ class Life:
             for workload, package in life_packages.used(self.site.shape).items():
                 if within(self.limits.look, lambda: runs(node, workload)):
                     continue
-                if (lab_release.has(node, self.site.stage)
-                        and not any(life_file.may_run(conf, workload, node.name) for conf in self.admin.files)):
+                if not any(life_file.may_run(conf, workload, node.name) for conf in self.admin.files):
                     self.judge.report(2, "own server stopped", "%s of %s was stopped, although that node is outside "
                                       "the domain" % (package.name, node.name))
                 self.admin.type(node, "systemctl", "restart", package.unit)

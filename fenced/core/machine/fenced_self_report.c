@@ -103,6 +103,9 @@ void fdom_report_progress(struct fdom *d)
 		return;
 	/* The count that the domain has kept from the daemon before this one is outdated. */
 	d->local.services.known |= m.report == FDOM_REPORT_STOPPED;
+	/* Frozen services outlive an orderly leave. The others must know of them before they stop waiting for this node. */
+	if (m.report == FDOM_REPORT_RESTARTED)
+		fdom_services_at_join(d, &m);
 	m.kind = HAWSER__FDOM_KIND__FDOM_REPORT;
 	m.victim_seq = self->v.seq;
 	m.boot = d->opt.boot;

@@ -116,7 +116,8 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	if (back)
 		memcpy(done->power, n->done.power, sizeof(done->power));
 	n->done = *done;
-	fdom_services_set(d, n, 0, 0);
+	if (!back || n->v.report != FDOM_REPORT_RESTARTED)
+		fdom_services_set(d, n, 0, 0);
 	n->v = (struct fdom_victim) { 0 };
 	n->local->v = (struct fdom_victim_local) { 0 };
 	n->standing = !is_back;

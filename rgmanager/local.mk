@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += librgcore.la
 RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/model/rg_catalogue.c rgmanager/model/rg_catalogue.h \
 	rgmanager/model/rg_defs.c rgmanager/model/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
+	rgmanager/model/rg_questions.c rgmanager/model/rg_questions.h \
 	rgmanager/model/rg_lvs.c rgmanager/model/rg_lvs.h rgmanager/model/rg_meta.c rgmanager/model/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/compat/rg_feature.c rgmanager/core/defs/rg_feature.h \

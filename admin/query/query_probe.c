@@ -80,21 +80,16 @@ static void require_storage(struct probe *p, const struct rg_registry *agents)
 /* The program ends after CLU_PREFLIGHT_OUTPUT_MAX bytes, and is asked again for the rest. */
 static const char *ask(struct rg_requirements *needs)
 {
-	for (unsigned answered = 0, before; (before = answered) < needs->n;) {
+	for (unsigned before; (before = needs->answered) < needs->n;) {
 		struct clu_buf input = CLU_BUF_INIT;
 		struct task_output said;
 
-		clu_buf_str(&input, clu_buf_text(&needs->mountpoints));
-		for (unsigned i = answered; i < needs->n; i++)
-			clu_buf_str(&input, clu_buf_text(&needs->list[i].line));
+		rg_requirements_input(needs, &input);
 		said = task_run(PREFLIGHT_S, clu_buf_text(&input),
 			TASK_ARGV(task_format("%s/hawser-preflight", clu_path(CLU_PATH_LIBEXEC)), CLU_PREFLIGHT_URGENT));
-		for (const char *line; answered < needs->n && (line = strsep(&said.out, "\n")) && *line; answered++) {
-			needs->list[answered].answer = (enum clu_answer)line[0];
-			needs->list[answered].digest = (uint32_t)strtoul(line + 1, NULL, 16);
-		}
-		if (answered == before)
-			return task_format("%s could not be probed: %s", needs->list[answered].subject, said.err);
+		rg_requirements_answer(needs, said.out);
+		if (needs->answered == before)
+			return task_format("%s could not be probed: %s", needs->list[before].subject, said.err);
 	}
 	return needs->error ? "out of memory" : NULL;
 }

@@ -68,9 +68,11 @@ hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/pref
 hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/preflight_boot.c \
 	agents/resource/preflight_ports.h agents/resource/preflight_ports.c \
 	agents/resource/preflight_listen.h agents/resource/preflight_listen.c agents/resource/preflight_devices.h \
+	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \
 	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c
-hawser_preflight_CFLAGS = $(AM_CFLAGS)
-hawser_preflight_LDADD = libhwip.la librgcore.la libclubase.la $(NL_LIBS)
+hawser_preflight_CPPFLAGS = $(LVS_CPPFLAGS)
+hawser_preflight_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
+hawser_preflight_LDADD = liblvscore.la libhwip.la librgcore.la libclubase.la $(NL_LIBS)
 if SYSTEMD_UNITS
 generatordir = $(systemdsystemunitdir)-generators
 generator_PROGRAMS = hawser-generator

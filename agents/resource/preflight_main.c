@@ -25,6 +25,7 @@
 #include "preflight_devices.h"
 #include "preflight_path.h"
 #include "preflight_ports.h"
+#include "preflight_routers.h"
 
 #define MAX_QUESTIONS_SIZE (16u << 20)
 #define MAX_FILE (8u << 20)
@@ -219,6 +220,8 @@ static enum clu_answer idle_address(void)
 
 	if (!read_address(&p))
 		return CLU_A_UNKNOWN;
+	if (ip_parameter("with") && preflight_router_has(&p.address, ip_parameter("with"), detail))
+		return CLU_A_OF_ROUTER;
 	if (hwip_find(network, &p.address, &link, &prefix, NULL, 0) < 0 || !strcmp(link.name, "lo"))
 		return CLU_A_PRESENT;
 	snprintf(detail, sizeof(detail), "ip address del %.*s/%u dev %s", (int)strcspn(ip_parameter("address"), "/"),
@@ -389,6 +392,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_IDLE_ADDRESS:
 		return idle_address();
 	case CLU_Q_MOUNTPOINT:
+	case CLU_Q_ROUTER:
 		break;
 	}
 	return CLU_A_UNKNOWN;
@@ -449,13 +453,16 @@ static int answer_all(struct question *all, size_t n)
 	for (size_t i = 0; !r && i < n; i++)
 		if (all[i].line[0] == CLU_Q_MOUNTPOINT && all[i].line[1])
 			r = preflight_resolve_mountpoint(all[i].line + 2);
+		else if (all[i].line[0] == CLU_Q_ROUTER && all[i].line[1])
+			r = preflight_add_router(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_BOOT_UNIT && all[i].line[1])
 			preflight_boot_expect(all[i].line + 2);
 	for (struct question *q = all; !r && q < all + n && written < CLU_PREFLIGHT_OUTPUT_MAX; q++) {
-		struct question **first = *q->line == CLU_Q_MOUNTPOINT ? NULL : tsearch(q, &answered, by_line);
+		bool is_context = *q->line == CLU_Q_MOUNTPOINT || *q->line == CLU_Q_ROUTER;
+		struct question **first = is_context ? NULL : tsearch(q, &answered, by_line);
 
 		if (!first) {
-			r = *q->line == CLU_Q_MOUNTPOINT ? 0 : -ENOMEM;
+			r = is_context ? 0 : -ENOMEM;
 			continue;
 		}
 		if (*first == q)

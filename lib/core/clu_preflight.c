@@ -111,6 +111,11 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 			r->digest);
 		return true;
 	}
+	if (r->answer == CLU_A_OF_ROUTER) {
+		clu_buf_printf(why, "%s also belongs to the router of %s", r->subject, r->detail);
+		clu_buf_str(remedy, "take it out of the router's configuration, or give this service another address");
+		return true;
+	}
 	if (r->answer == CLU_A_AT_BOOT) {
 		explain_boot(r, why, remedy);
 		return true;
@@ -136,6 +141,13 @@ void clu_preflight_quote(const char *const *words, struct clu_buf *ret)
 		if (words[1])
 			clu_buf_str(ret, " ");
 	}
+}
+
+void clu_preflight_end_router(const char *file, const char *config, struct clu_buf *ret)
+{
+	clu_buf_str(ret, "\t");
+	clu_preflight_quote((const char *[]){ file && *file ? file : CLU_PREFLIGHT_ROUTER_FILE, config, NULL }, ret);
+	clu_buf_str(ret, "\n");
 }
 
 char **clu_preflight_unquote(char *argument)

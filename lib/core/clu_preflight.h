@@ -13,6 +13,7 @@
 
 enum clu_question {
 	CLU_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
+	CLU_Q_ROUTER = 'R', /* with=SERVICE,... that share its node, then see clu_preflight_end_router(). It gets no answer */
 	CLU_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
 	CLU_Q_FILE = 'f', /* paths or patterns; one is enough */
 	CLU_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow CLU_A_PRESENT */
@@ -34,11 +35,12 @@ enum clu_question {
 	/* These get CLU_A_ACTIVE if the resource is active on this node. */
 	CLU_Q_IDLE_UNIT = 'S',
 	CLU_Q_IDLE_DEVICE = 'D', /* and its mount point; "00000001" follows if it is mounted only in other places */
-	CLU_Q_IDLE_ADDRESS = 'A', /* as CLU_Q_ADDRESS */
+	CLU_Q_IDLE_ADDRESS = 'A', /* address=VALUE; and with=, if a router was named */
 	CLU_Q_IDLE_VOLUME = 'V', /* its identity */
 	CLU_Q_IDLE_BY_AGENT = 'P', /* the command line and the environment of a check, each by clu_preflight_quote() */
 };
 
+#define CLU_PREFLIGHT_ROUTER_FILE "/etc/sysconfig/ha/lvs.cf" /* of an <lvs> without file= */
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */
@@ -65,6 +67,7 @@ enum clu_answer {
 	CLU_A_IN_USE = 'u',
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
+	CLU_A_OF_ROUTER = 'R', /* a router that may run on another node has this address too; the detail is its service */
 	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
 	CLU_A_AT_BOOT = 'b',
 	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
@@ -98,7 +101,9 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 
 /* Appends the words as one argument: blanks part them, and %XX stands for a byte. */
 void clu_preflight_quote(const char *const *words, struct clu_buf *ret);
-/* The reverse, in place. The list ends with NULL, and the caller frees it. NULL: out of memory. */
+/* Appends a router's file and its inline configuration as one such argument, and ends the line. Each may be NULL. */
+void clu_preflight_end_router(const char *file, const char *config, struct clu_buf *ret);
+/* The reverse of clu_preflight_quote(), in place. The list ends with NULL, and the caller frees it. NULL: out of memory. */
 char **clu_preflight_unquote(char *argument);
 
 #endif

@@ -214,7 +214,7 @@ static void need_router_file(struct clu_needs *of)
 
 	if (config && *config)
 		return;
-	file = file ? file : "/etc/sysconfig/ha/lvs.cf";
+	file = file ? file : CLU_PREFLIGHT_ROUTER_FILE;
 	ask(of, (struct clu_need){ .question = CLU_Q_SAME_FILE }, "%s", file);
 	ask(of, (struct clu_need){ .question = CLU_Q_ROUTER_FILE }, "%s\t%s", file, director ? director : "auto");
 }

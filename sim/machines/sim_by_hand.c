@@ -107,7 +107,7 @@ void sim_preflight(struct sim_world *w, unsigned node, const struct clu_run *run
 	for (char *line = input.data, *next; line && len + 2 < sizeof(end->output) && (next = strchr(line, '\n'));
 		line = next + 1) {
 		*next = '\0';
-		if (*line == CLU_Q_MOUNTPOINT)
+		if (*line == CLU_Q_MOUNTPOINT || *line == CLU_Q_ROUTER)
 			continue;
 		line[2 + strcspn(line + 2, "\t")] = '\0';
 		end->output[len++] = answer(w, node, line);

@@ -58,6 +58,13 @@ ip addr add 10.0.0.9/24 dev here
 ip addr add 10.0.0.8/32 dev lo
 expect 0 '^a\+\+\+$' ask "A address=10.0.0."{9,8,7,1}
 FIELD=2 expect 0 'ip address del 10.0.0.9/24 dev here' ask "A address=10.0.0.9"
+# A router's addresses are its own, unless the service runs with it.
+printf 'floating_address = 10.0.0.7 here\nvirtual v {\nactive = 1\naddress = 10.0.0.9 here:1\nport = 80\n}\n' >"$tmp/lvs.cf"
+expect 0 '^RR\+aa$' ask "R with=service:r $tmp/lvs.cf" "A address=10.0.0."{9,7/24,6}" with=service:s" \
+	"A address=10.0.0.9 with=service:"{r,s\,service:r}
+FIELD=2 expect 0 '^Rservice:r$' ask "R with=service:r,service:x $tmp/lvs.cf" "A address=10.0.0.7 with=service:s"
+expect 0 '^R$' sh -c 'printf "R\twith=r\t/none floating_address%%20=%%2010.0.0.7%%20here;\nA\taddress=10.0.0.7\twith=s\n" |
+	./hawser-preflight | head -1'
 mkdir -p "$tmp/run/systemd/units"
 ln -s 0123 "$tmp/run/systemd/units/invocation:app.service"
 # shellcheck disable=SC2016

@@ -51,6 +51,14 @@ static bool has_float(const struct lvs_conf *c, unsigned below, const struct lvs
 	return false;
 }
 
+bool lvs_conf_floats(const struct lvs_conf *c, const struct lvs_addr *address)
+{
+	for (unsigned i = 0; i < count_floats(c); i++)
+		if (float_at(c, i) && !lvs_addr_cmp(&float_at(c, i)->addr, address))
+			return true;
+	return false;
+}
+
 static void put_floats(const char *verb, const struct lvs_conf *in, const struct lvs_conf *not_in, struct clu_buf *ret)
 {
 	char text[LVS_ADDR_TEXT];

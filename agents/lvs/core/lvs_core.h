@@ -187,5 +187,7 @@ uint64_t lvs_core_states_version(const struct lvs_core *c);
 int lvs_conf_table(const struct lvs_conf *conf, struct lvs_table *ret);
 /* What a change from one configuration to the other does, one line each. 0 or -ENOMEM. */
 int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, struct clu_buf *ret);
+/* Would a router with this file add the address to a device? */
+bool lvs_conf_floats(const struct lvs_conf *c, const struct lvs_addr *address);
 
 #endif

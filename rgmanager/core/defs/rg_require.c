@@ -13,11 +13,14 @@
 
 #define DISTRIBUTION_AGENTS "/usr/lib/ocf/"
 
+_Static_assert(sizeof(((struct rg_requirement *)0)->svc) == RG_NAME_MAX, "a question holds the name of its service");
+
 /* One resource, and what starts before it. */
 struct walk {
 	struct rg_requirements *all;
 	const char *svc;
 	const struct rg_inst *inst;
+	const struct rg_policy *policy;
 	bool after_volumes, after_anything;
 	bool after_services, may_run, has_ipv4, has_ipv6;
 };
@@ -43,30 +46,15 @@ static bool may_do_anything(const struct rg_inst *i, const char *libexec)
 	return !has_known_agent(i, libexec) || i->type->kind == CLU_RES_SCRIPT || i->type->kind == CLU_RES_UNIT;
 }
 
-/* arguments: the first one names it for people. NULL when out of memory. */
 static struct rg_requirement *add(const struct walk *w, enum clu_question question, const char *arguments)
 {
-	struct rg_requirements *r = w->all;
-	struct rg_requirement *q;
+	struct rg_requirement *q = rg_requirements_add(w->all, question, arguments);
 
-	if (r->n == r->room) {
-		q = realloc(r->list, (r->room * 2 + 16) * sizeof(*q));
-		if (!q) {
-			r->error = -ENOMEM;
-			return NULL;
-		}
-		r->list = q;
-		r->room = r->room * 2 + 16;
-	}
-	q = &r->list[r->n++];
-	*q = (struct rg_requirement){ .question = question, .uncertain = w->after_anything || w->after_services };
+	if (!q)
+		return NULL;
+	q->uncertain = w->after_anything || w->after_services;
 	snprintf(q->svc, sizeof(q->svc), "%s", w->svc);
 	snprintf(q->resource, sizeof(q->resource), "%s", w->inst ? w->inst->key : "");
-	snprintf(q->subject, sizeof(q->subject), "the %s %.*s", clu_preflight_noun(question), (int)strcspn(arguments, "\t"),
-		arguments);
-	clu_buf_printf(&q->line, "%c\t%s\n", question, arguments);
-	if (q->line.error)
-		r->error = q->line.error;
 	return q;
 }
 
@@ -118,11 +106,31 @@ void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const c
 		const char *folder = rg_inst_value(i, rg_is_ocf_element(i) ? "directory" : "mountpoint");
 
 		if (folder && *folder && !strpbrk(folder, "\t\n"))
-			clu_buf_printf(&r->mountpoints, "%c\t%s\n", CLU_Q_MOUNTPOINT, folder);
+			clu_buf_printf(&r->context, "%c\t%s\n", CLU_Q_MOUNTPOINT, folder);
 		r->has_volumes |= i->type->kind == CLU_RES_VOLUME || may_do_anything(i, libexec);
 	}
-	if (r->mountpoints.error)
-		r->error = r->mountpoints.error;
+	r->error = r->context.error ? r->context.error : r->error;
+}
+
+/* Two services share their node if one of these names is in the list of both. */
+static void put_companions(const struct rg_policy *p, struct clu_buf *ret)
+{
+	clu_buf_printf(ret, "\twith=%s", p->service);
+	for (const struct rg_ref *ref = p->with.soft ? NULL : p->with.first; ref; ref = ref->next)
+		clu_buf_printf(ret, ",%s", ref->name);
+}
+
+void rg_require_routers(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root)
+{
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
+		if (i->type->kind != CLU_RES_ROUTER)
+			continue;
+		r->has_routers = true;
+		clu_buf_printf(&r->context, "%c", CLU_Q_ROUTER);
+		put_companions(p, &r->context);
+		clu_preflight_end_router(rg_inst_value(i, "file"), rg_inst_value(i, "config"), &r->context);
+	}
+	r->error = r->context.error ? r->context.error : r->error;
 }
 
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec)
@@ -194,6 +202,8 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 			add(w, CLU_Q_BOOT_MOUNT, value);
 	} else if (clu_res_is(&r->res, CLU_RES_ADDRESS)) {
 		clu_buf_printf(&arguments, "address=%s", value);
+		if (w->all->has_routers)
+			put_companions(w->policy, &arguments);
 		add_idle(w, CLU_Q_IDLE_ADDRESS, &arguments, value, r->identity);
 	} else if (clu_res_is(&r->res, CLU_RES_VOLUME)) {
 		clu_buf_printf(&arguments, "%s%s", r->identity, w->may_run ? "" : "\t" CLU_PREFLIGHT_AMBIGUOUS);
@@ -226,30 +236,11 @@ void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, co
 void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run)
 {
 	if (!p->node)
-		(void)rg_each_resource(p, require_idle, &(struct walk){ .all = r, .svc = p->name, .may_run = may_run });
+		(void)rg_each_resource(p, require_idle, &(struct walk){ r, p->name, .policy = p, .may_run = may_run });
 }
 
 void rg_require_key(struct rg_requirements *r, const char *path)
 {
 	if (!strpbrk(path, "\t\n"))
 		add(&(struct walk){ .all = r, .svc = "" }, CLU_Q_KEY, path);
-}
-
-void rg_requirements_free(struct rg_requirements *r)
-{
-	for (unsigned i = 0; i < r->n; i++) {
-		clu_buf_free(&r->list[i].line);
-		free(r->list[i].res_id);
-	}
-	free(r->list);
-	clu_buf_free(&r->mountpoints);
-	*r = (struct rg_requirements){ 0 };
-}
-
-bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, struct clu_buf *remedy)
-{
-	const struct clu_preflight_result r = { q->question, q->answer, q->digest,
-		q->resource, q->subject, q->detail, q->package };
-
-	return clu_preflight_fault(&r, why, remedy);
 }

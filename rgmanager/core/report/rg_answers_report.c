@@ -66,6 +66,18 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 	return q->res_id && rg_cluster_holds(rg, q->res_id);
 }
 
+/* A start here does not end what an operator had begun, whichever service has it now. Only a check that finds nothing does. */
+static bool was_found_before(const struct rg *rg, const struct rg_svc *s, const struct rg_obstacle *now)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_obstacle *o = rg_obstacle_at(rg->cluster.svcs[i], rg->self, RG_ACTIVE_THERE);
+
+		if (o && (rg->cluster.svcs[i] == s || !strcmp(o->why, now->why)))
+			return true;
+	}
+	return false;
+}
+
 /* false: the answer is no obstacle. */
 static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struct rg_requirement *q, struct rg_obstacle *ret)
 {
@@ -76,14 +88,14 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
-		/* A start here does not end what an operator had begun. Only a check that finds nothing does. */
-		return q->res_id && (rg_obstacle_at(s, rg->self, RG_ACTIVE_THERE) || !rg_is_own_work(rg, q));
+		return q->res_id && (!rg_is_own_work(rg, q) || was_found_before(rg, s, ret));
 	}
 	if (q->uncertain || q->answer == CLU_A_PRESENT || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_HANGS ||
 		rg_is_own_work(rg, q))
 		return false;
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
+	ret->kind = q->answer == CLU_A_OF_ROUTER ? RG_ACTIVE_THERE : ret->kind;
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
 	clu_buf_free(&remedy);

@@ -20,7 +20,6 @@
 
 struct rg_preflight {
 	struct rg_requirements run; /* of the check under way */
-	unsigned answered;
 	uint64_t child; /* 0: no check is under way */
 	uint64_t due_ms, latest_ms; /* when the next check begins if this node is idle, and if it is not */
 	uint64_t version; /* of the cluster.conf that the schedule is for */
@@ -152,7 +151,7 @@ static bool is_outdated(const struct rg *rg)
 {
 	const struct rg_preflight *p = rg->preflight;
 
-	for (unsigned i = 0; i < p->answered && p->began.stops != rg->stops; i++) {
+	for (unsigned i = 0; i < p->run.answered && p->began.stops != rg->stops; i++) {
 		const struct rg_requirement *q = &p->run.list[i];
 
 		if ((q->answer == CLU_A_PORT_TAKEN || (q->answer == CLU_A_ACTIVE && q->res_id)) && !rg_is_own_work(rg, q))
@@ -206,7 +205,8 @@ static void add_finding(struct rg *rg, struct findings *all, const char *svc, co
 /* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
 static void add_fault(struct rg *rg, const struct rg_requirement *q, struct findings *all)
 {
-	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE;
+	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE ||
+			   q->answer == CLU_A_OF_ROUTER;
 
 	if (is_shown(rg, q) && (rg_requirement_fault(q, &all->why, &all->remedy) || is_compared(q)))
 		add_finding(rg, all, q->svc, has_subject ? q->subject : "", q);
@@ -239,7 +239,7 @@ static void finish(struct rg *rg, const char *failure)
 		clu_buf_str(&all.remedy, "reinstall the package hawser");
 		add_finding(rg, &all, "", "", NULL);
 	}
-	for (unsigned i = 0; i < p->answered && all.n < MAX_FINDINGS; i++) {
+	for (unsigned i = 0; i < p->run.answered && all.n < MAX_FINDINGS; i++) {
 		add_presence(rg, i, &all);
 		add_fault(rg, &p->run.list[i], &all);
 	}
@@ -261,18 +261,16 @@ static void ask_the_rest(struct rg *rg)
 	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = DEADLINE_MS, .name = "preflight" };
 	struct clu_buf input = CLU_BUF_INIT;
 
-	if (p->answered == p->run.n && is_outdated(rg)) {
+	if (p->run.answered == p->run.n && is_outdated(rg)) {
 		rg_requirements_free(&p->run);
 		p->due_ms = p->latest_ms = rg->now_ms;
 		return;
 	}
-	if (p->answered == p->run.n) {
+	if (p->run.answered == p->run.n) {
 		finish(rg, NULL);
 		return;
 	}
-	clu_buf_str(&input, clu_buf_text(&p->run.mountpoints));
-	for (unsigned i = p->answered; i < p->run.n; i++)
-		clu_buf_str(&input, clu_buf_text(&p->run.list[i].line));
+	rg_requirements_input(&p->run, &input);
 	run.id = p->child = rg->next_child++;
 	run.input = input.data;
 	run.input_len = input.len;
@@ -280,24 +278,6 @@ static void ask_the_rest(struct rg *rg)
 	if (input.error)
 		rg->error = input.error;
 	clu_buf_free(&input);
-}
-
-static void take_answers(struct rg_preflight *p, const char *output)
-{
-	while (*output) {
-		size_t len = strcspn(output, "\n");
-
-		/* A library may have printed a warning in between. */
-		if (*output == '\t' && p->answered) {
-			snprintf(p->run.list[p->answered - 1].detail, CLU_PREFLIGHT_DETAIL_MAX, "%.*s", (int)len - 1, output + 1);
-		} else if (p->answered < p->run.n && (len == 1 || (len == 9 && strspn(output + 1, "0123456789abcdef") == 8))) {
-			struct rg_requirement *q = &p->run.list[p->answered++];
-
-			q->answer = (enum clu_answer)output[0];
-			q->digest = len == 9 ? (uint32_t)strtoul(output + 1, NULL, 16) : 0;
-		}
-		output += len + (output[len] == '\n');
-	}
 }
 
 bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e)
@@ -309,14 +289,14 @@ bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e)
 	if (!p || !p->child || p->child != e->id)
 		return false;
 	p->child = 0;
-	before = p->answered;
-	take_answers(p, e->tail ? e->tail : "");
-	if (e->timed_out && p->answered < p->run.n)
-		p->run.list[p->answered++].answer = CLU_A_HANGS;
+	before = p->run.answered;
+	rg_requirements_answer(&p->run, e->tail ? e->tail : "");
+	if (e->timed_out && p->run.answered < p->run.n)
+		p->run.list[p->run.answered++].answer = CLU_A_HANGS;
 	if (!is_in_force(rg) || clu_wants_room(e->start_error)) {
 		p->broken = e->start_error != 0;
 		rg_requirements_free(&p->run);
-	} else if (p->answered > before) {
+	} else if (p->run.answered > before) {
 		ask_the_rest(rg);
 	} else {
 		snprintf(failure, sizeof(failure), "%.120s gave no answer: %s", rg->opt.preflight,
@@ -347,7 +327,6 @@ static void begin(struct rg *rg)
 	bool probes = rg_shows_presence(rg) && (p->serves != p->request || (p->probes && rg_preflight_pending(rg)));
 
 	p->probes = probes;
-	p->answered = 0;
 	p->urgent = is_awaited(rg) || p->serves != p->request;
 	p->serves = p->request;
 	p->began.ms = rg->now_ms;
@@ -355,8 +334,11 @@ static void begin(struct rg *rg)
 	p->began.round = c->round;
 	p->began.stops = rg->stops;
 	schedule(rg, p->interval_ms);
-	for (unsigned i = 0; i < c->n_svcs; i++)
+	for (unsigned i = 0; i < c->n_svcs; i++) {
 		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
+		if (c->svcs[i]->policy && c->svcs[i]->state != RG_DISABLED && rg_may_inherit(c, c->svcs[i], rg->self))
+			rg_require_routers(&p->run, c->svcs[i]->policy, newest_tree(c->svcs[i]));
+	}
 	if (key && !p->active_only)
 		rg_require_key(&p->run, key);
 	for (unsigned i = 0; i < c->n_svcs; i++) {

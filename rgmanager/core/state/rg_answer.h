@@ -13,7 +13,7 @@ enum rg_ability {
 };
 
 enum rg_obstacle_kind {
-	RG_ACTIVE_THERE, /* a disk or an address of the service is active there, and no service has started it */
+	RG_ACTIVE_THERE, /* a disk or an address of the service is active there without a service, or is a router's */
 	RG_DATA_IN_USE, /* a mount would hide the data of a running server */
 	RG_CANNOT_START,
 	RG_TRACKED, /* by the programs and links that the service tracks */

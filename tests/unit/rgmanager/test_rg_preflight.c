@@ -10,6 +10,7 @@
 
 #include "rg_device.h"
 #include "rg_preflight.h"
+#include "rg_questions.h"
 #include "rg_router_report.h"
 #include "rg_world.h"
 
@@ -39,6 +40,8 @@ static const char *fault_of(const char *line)
 
 	if (!strcmp(line, MISPLACED))
 		return "a00000001\n\tumount /mnt\n";
+	if (strstr(line, "with="))
+		return "R\n\tservice:lvs\n";
 	if (question == 'A' || question == 'D' || question == 'V')
 		return "a\n";
 	if (question == 'F')
@@ -56,7 +59,7 @@ static void answer(struct world *w, unsigned node, const char *missing)
 
 	last_missing[node] = missing;
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
-		if (*line != 'm')
+		if (*line != CLU_Q_MOUNTPOINT && *line != CLU_Q_ROUTER)
 			clu_buf_str(&out, missing && !strncmp(line, missing, strlen(missing)) ? fault : "+\n");
 	end(w, node, (struct clu_child_end){ .tail = clu_buf_text(&out) });
 	clu_buf_free(&out);
@@ -527,6 +530,54 @@ static void a_member_outside_of_the_domain_keeps_its_volume(void **state)
 	w_free(w);
 }
 
+static void after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w->core[3]->opt.after_earlier_release = true;
+	w_config(w, HEAD("2") DOMAINS "<service name='db' domain='only2'><fs name='f' mountpoint='/srv' device='/dev/sdb'/>"
+				      "<script name='server' file='/server'/></service>" TAIL);
+	answer_all(w, NULL);
+	assert_true(w_logged(w, "n2 stop script:server"));
+	assert_true(w_logged(w, "n3 stop fs:f"));
+	assert_false(w_logged(w, "n3 stop script:server"));
+	w_free(w);
+}
+
+static void an_address_of_a_router_starts_in_no_other_service(void **state)
+{
+	const char *conf = HEAD("1") "<service name='lvs'><lvs name='r'/></service>"
+				     "<service name='db' autostart='0'><ip address='10.0.0.9'/></service>" TAIL;
+	struct world *w = checked(conf, NULL);
+	uint64_t op = w_op(w, 1, "enable", DB, 1);
+
+	answer_all(w, "A\taddress=10.0.0.9\twith=service:db");
+	assert_non_null(strstr(w->preflight[2].input, "R\twith=service:lvs\t/etc/sysconfig/ha/lvs.cf\n"));
+	assert_int_equal(w_result(w, op), RG_EAGAIN);
+	assert_non_null(strstr(w_told(w, 3, DB)->wait, "the address 10.0.0.9 also belongs to the router of service:lvs"));
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	answer_all(w, "A\taddress=10.0.0.9\twith=service:db");
+	assert_false(w_logged(w, "start ip:10.0.0.9"));
+
+	assert_int_equal(w_result(w, w_op(w, 2, "disable", "service:lvs", 0)), RG_ESUCCESS);
+	check_again(w, "A\taddress=10.0.0.9\twith=service:db");
+	assert_true(w_logged(w, "start ip:10.0.0.9"));
+	w_free(w);
+}
+
+static void the_detail_of_an_answer_is_no_answer(void **state)
+{
+	struct rg_requirements r = { 0 };
+
+	rg_requirements_add(&r, CLU_Q_IDLE_DEVICE, "/dev/sdb");
+	rg_requirements_add(&r, CLU_Q_FILE, "/f");
+	rg_requirements_answer(&r, "a\n\tumount /mnt\nm\n");
+	assert_string_equal(r.list[0].detail, "umount /mnt");
+	assert_int_equal(r.list[1].answer, CLU_A_MISSING);
+	rg_requirements_free(&r);
+}
+
 static void a_volume_that_is_active_elsewhere_blocks_the_start(void **state)
 {
 	const char *conf = HEAD("1") "<service name='db' autostart='0'><lvm name='v' vg_name='vg'/></service>" TAIL;
@@ -693,6 +744,9 @@ int main(void)
 		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),
 		cmocka_unit_test(a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place),
 		cmocka_unit_test(a_member_outside_of_the_domain_keeps_its_volume),
+		cmocka_unit_test(after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers),
+		cmocka_unit_test(an_address_of_a_router_starts_in_no_other_service),
+		cmocka_unit_test(the_detail_of_an_answer_is_no_answer),
 		cmocka_unit_test(a_volume_that_is_active_elsewhere_blocks_the_start),
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
 		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 AC_PREREQ([2.69])
-AC_INIT([hawser], [1.0.0], [], [hawser])
+AC_INIT([hawser], [1.1.0], [], [hawser])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
 AC_CONFIG_SRCDIR([lib/core/clu_core.h])

@@ -139,7 +139,8 @@ static void set_active(struct world *w, unsigned node, const char *key, bool on)
 		}
 	if (!on || w_active(w, node, key))
 		return;
-	snprintf(w->active[node][w->n_active[node]++], 96, "%s", key);
+	assert_true(strlen(key) < sizeof(w->active[0][0]));
+	memmove(w->active[node][w->n_active[node]++], key, strlen(key) + 1);
 	for (unsigned n = 1; n <= W_NODES && !(w->shared && strstr(key, w->shared)); n++)
 		if (n != node && w_active(w, n, key))
 			fail_msg("S1: %s is active on n%u and n%u\n%s", key, n, node, clu_buf_text(&w->log));

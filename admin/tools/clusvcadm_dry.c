@@ -66,7 +66,6 @@ void clusvcadm_refresh(const Hawser__RgRequest *q)
 
 static int ask(Hawser__RgRequest q, ProtobufCMessage **ret)
 {
-	clusvcadm_refresh(&q);
 	q.verb = (char *)"dry_run";
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
 }
@@ -74,8 +73,10 @@ static int ask(Hawser__RgRequest q, ProtobufCMessage **ret)
 bool clusvcadm_warn(const Hawser__RgRequest *q)
 {
 	ProtobufCMessage *m = NULL;
-	bool any = ask(*q, &m) == 0 && m && warn_of_failing_starts((const Hawser__RgAnswer *)m);
+	bool any;
 
+	clusvcadm_refresh(q);
+	any = ask(*q, &m) == 0 && m && warn_of_failing_starts((const Hawser__RgAnswer *)m);
 	if (m)
 		protobuf_c_message_free_unpacked(m, NULL);
 	return any;
@@ -87,6 +88,8 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 	const Hawser__RgAnswer *a;
 	int r;
 
+	/* Any command may lead to a planned start, and that waits until every member has checked again. */
+	json_decref(status_outlook(true));
 	r = ask(*q, &m);
 	if (r < 0) {
 		struct clu_buf text = CLU_BUF_INIT;

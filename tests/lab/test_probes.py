@@ -118,6 +118,16 @@ def test_a_new_service_waits_for_work_by_hand(cluster):
     assert is_active(n2, "writer") and not is_mounted(n2, "/var/my-data")
 
 
+def test_a_dry_run_sees_the_work_of_the_last_moment(cluster):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, DISK).code == 0
+    sh(n1, "clusvcadm -d s")
+    for _ in range(3):
+        dry = n2.run("sh", "-c", "mount /var/disk /mnt && clusvcadm -e s --dry-run")
+        assert dry.code == 250 and "is mounted on n2" in dry.out, dry
+        sh(n2, "umount /mnt && clusvcadm -e s --dry-run")
+
+
 def test_a_probe_spares_the_stop_of_what_does_not_run(cluster):
     n1, n2 = cluster.lab.nodes
     for node in (n1, n2):

@@ -17,6 +17,7 @@ from .life_power import Concern, Outage
 from .life_site import Site
 
 SAMPLE_SECONDS = 0.1
+RESTART_SECONDS = 30
 SERVED_SECONDS = 5  # a node served if it held something so shortly before it went down
 
 
@@ -110,13 +111,26 @@ class Judge:
             self.must_exist[name] |= {row for when, row in answers[self.unverified[name]:]
                                       if when < self.untied.get(name, life_power.FOREVER) - 2}
             self.unverified[name] = len(answers)
-            stored = read_stored()
+            stored = self.read_across_restart(name, read_stored)
             if stored is None:
                 self.report(1, "unreadable data", "the rows of %s cannot be read although it answers" % name)
             elif lost := self.must_exist[name] - stored:
                 self.report(1, "lost writes",
                             "%s has lost %d acknowledged writes, such as %s" % (name, len(lost), min(lost)))
                 self.must_exist[name] -= lost
+
+    def read_across_restart(self, workload: str, read: Callable[[], set[str] | None]) -> set[str] | None:
+        """An update that meets a start restarts the server afterwards, when all may have seemed at rest.
+
+        The read is repeated only if the kernel shows such a restart.
+        """
+        begun, stored = time.time(), read()
+        while stored is None and time.time() < begun + RESTART_SECONDS:
+            time.sleep(SERVED_SECONDS)
+            if "server " + workload not in self.changed_since(begun - 1):
+                break
+            stored = read()
+        return stored
 
     def stored_by_app(self) -> set[str] | None:
         for name in life_kernel.holders(self.look(), "disk app"):

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include <setjmp.h>
+#include <spawn.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -12,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "fence_secret.h"
@@ -115,6 +117,17 @@ static void program_gives_its_first_line(void **state)
 	free(got);
 }
 
+/* Under qemu-user a child shares no memory with its parent, and can only exit with 127. */
+static bool spawn_reports_errors(void)
+{
+	pid_t pid;
+
+	if (posix_spawn(&pid, "/nonexistent/program", NULL, NULL, (char *[]){ (char *)"program", NULL }, environ) != 0)
+		return true;
+	waitpid(pid, NULL, 0);
+	return false;
+}
+
 static void bad_programs_are_refused(void **state)
 {
 	char *got = NULL;
@@ -129,8 +142,8 @@ static void bad_programs_are_refused(void **state)
 	assert_int_equal(fence_secret_script(path, PLENTY, &got, &why), -EINVAL);
 	says("empty");
 	clu_buf_free(&why);
-	assert_int_equal(fence_secret_script("/nonexistent/program", PLENTY, &got, &why), -ENOENT);
-	says("cannot be started");
+	assert_int_equal(fence_secret_script("/nonexistent/program", PLENTY, &got, &why), spawn_reports_errors() ? -ENOENT : -EIO);
+	says(spawn_reports_errors() ? "cannot be started" : "exit code 127");
 	clu_buf_free(&why);
 	assert_int_equal(fence_secret_script("program", PLENTY, &got, &why), -EINVAL);
 	says("no absolute path");

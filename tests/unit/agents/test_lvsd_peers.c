@@ -26,6 +26,16 @@ static int next_message(const struct lvsd_peers *p, struct clu_buf *ret)
 	return lvsd_peers_receive(p, ret);
 }
 
+static bool can_join(struct in_addr group)
+{
+	const struct ip_mreqn request = { .imr_multiaddr = group, .imr_ifindex = (int)if_nametoindex("lo") };
+	int fd = socket(AF_INET, SOCK_DGRAM, 0);
+	bool can = setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof(request)) == 0;
+
+	close(fd);
+	return can;
+}
+
 static void test_states_count_from_a_router_and_not_from_a_user(void **state)
 {
 	static const char forged[] = "hawser-lvs 1 active 0 ,192.0.2.10,\n192.0.2.10:80/tcp 192.0.2.1:80 up disabled -1\n";
@@ -42,6 +52,9 @@ static void test_states_count_from_a_router_and_not_from_a_user(void **state)
 	user = socket(AF_INET, SOCK_DGRAM, 0);
 	assert_int_equal(ioctl(user, SIOCSIFFLAGS, &up), 0);
 	assert_int_equal(setsockopt(user, SOL_SOCKET, SO_BINDTODEVICE, "lo", 2), 0);
+	/* qemu-user 7.2 passes no interface on, so nobody can join a group. */
+	if (!can_join(group.sin_addr))
+		skip();
 	settings = json_pack("{s:s, s:s}", "device", "lo", "addresses", ",192.0.2.10,");
 	assert_int_equal(lvsd_peers_open(&standby, settings, &text), 0);
 	assert_int_equal(lvsd_peers_open(&router, settings, &text), 0);

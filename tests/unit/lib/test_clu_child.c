@@ -223,7 +223,7 @@ static void test_clean_start(void **state)
 	sigaddset(&set, SIGTERM);
 	sigprocmask(SIG_BLOCK, &set, &old);
 	/* posix_spawn (make uses it) hands on glibc's own signals 32 and 33 ignored; nobody can change that */
-	sh(1, "grep -E '^Sig(Blk|Ign)' /proc/self/status | sed s/0000000180000000/0000000000000000/; ls "
+	sh(1, "grep -E '^Sig(Blk|Ign)' /proc/self/status | sed 's/0000000[01]80000000/0000000000000000/'; ls "
 	      "/proc/self/fd | wc -l; [ $(ps -o pgid= -p $$) = $$ ] && echo own");
 	sigprocmask(SIG_SETMASK, &old, NULL);
 	wait_for(1);

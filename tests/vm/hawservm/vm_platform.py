@@ -14,6 +14,11 @@ REPLACED = ("libc6", "libc6-dev", "linux-libc-dev", "libxml2", "libxml2-dev")
 # The registration lasts as long as the user namespace (Linux 6.7), so the host's own stays as it is.
 WITH_QEMU = ("mount -t binfmt_misc none /proc/sys/fs/binfmt_misc && "
              'cat /usr/lib/binfmt.d/qemu-aarch64.conf >/proc/sys/fs/binfmt_misc/register && exec "$@"')
+# Tests change to other users. Only a process outside of the namespace may map more than one.
+AS_ALL_USERS = """(until [ "$(readlink /proc/$$/ns/user)" != "$(readlink /proc/self/ns/user)" ]; do sleep 0.1; done
+echo 0 0 65536 >/proc/$$/uid_map; echo 0 0 65536 >/proc/$$/gid_map) &
+exec unshare --user --mount sh -c 'until grep -q . /proc/self/gid_map; do sleep 0.1; done; exec "$@"' sh "$@"
+"""
 
 
 @dataclasses.dataclass
@@ -71,7 +76,7 @@ def arm64() -> Toolchain:
                       "PKG_CONFIG_SYSROOT_DIR=" + home,
                       f"PKG_CONFIG_LIBDIR={folder}/pkgconfig:{home}/usr/share/pkgconfig"],
                      ["env", "QEMU_LD_PREFIX=" + home,
-                      "unshare", "--map-root-user", "--mount", "sh", "-c", WITH_QEMU, "sh"])
+                      "sh", "-c", AS_ALL_USERS, "sh", "sh", "-c", WITH_QEMU, "sh"])
 
 
 def configure(folder: str, *options: str) -> None:

@@ -227,7 +227,8 @@ def test_a_restart_after_a_blip_and_a_recovery_that_needs_a_person_are_findings(
     admin = mock.Mock(faults=[], overlapped=False, limits=life_run.Limits(down=-1), served=lambda _: ["db"])
     admin.site = mock.Mock(workloads=["db", "app"], watchdog_wait=0, conf=life_file.first_version(Shape(), (1, 2)))
     admin.hindered = set()
-    admin.judge.changed_since.return_value = {"server db", "address 10.77.0.200"}
+    admin.judge.changed_since.return_value = {"server db", "address 10.77.0.200", "disk app"}
+    admin.judge.held_at.return_value = {"server db", "address 10.77.0.200"}
     life_world.expect_no_restart(admin, 0, "a blip")
     life_proof.expect_recovery(admin, "a blip")
     assert [call.args for call in admin.judge.report.call_args_list] == [

@@ -93,6 +93,10 @@ class Judge:
         return {thing for (_, before), (moment, after) in zip(history, history[1:]) if moment >= when
                 for thing, _, _ in before ^ after}
 
+    def held_at(self, when: float) -> set[str]:
+        history = list(self.history)
+        return {thing for thing, _, _ in next((p for moment, p in reversed(history) if moment < when), history[0][1])}
+
     # Rule 1.
 
     def check_one_holder(self, seen: Picture) -> None:

@@ -22,8 +22,9 @@ def chosen(admin: Admin, roles: tuple[str, ...]) -> list[Any]:
 
 
 def expect_no_restart(admin: Admin, since: float, event: str) -> None:
+    """A service that is down may be tried again."""
     def touched() -> list[str]:
-        return sorted(admin.judge.changed_since(since) - ROUTER)
+        return sorted((admin.judge.changed_since(since) & admin.judge.held_at(since)) - ROUTER)
 
     if within(life_commands.NOTICE_SECONDS, touched) and admin.quiet:
         admin.judge.report(2, "needless restart", "the cluster stopped %s after %s" % (", ".join(touched()), event))

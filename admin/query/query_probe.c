@@ -63,7 +63,7 @@ static void require(struct probe *p, const struct rg_policy *service, const stru
 		rg_require_tree(&p->needs, service, tree, clu_path(CLU_PATH_LIBEXEC));
 	if (*gaps.agent)
 		report(p, true, service->name, gaps.agent, "install the agent");
-	rg_require_idle(&p->needs, service, may_run(p, service));
+	rg_require_idle(&p->needs, service, may_run(p, service), false);
 }
 
 /* A file of one service may lie on the disk of another. */

@@ -220,8 +220,8 @@ static enum clu_answer idle_address(void)
 
 	if (!read_address(&p))
 		return CLU_A_UNKNOWN;
-	if (ip_parameter("with") && preflight_router_has(&p.address, ip_parameter("with"), detail))
-		return CLU_A_OF_ROUTER;
+	if (ip_parameter("with") && preflight_router_has(ip_parameter("address"), ip_parameter("with"), detail))
+		return CLU_A_SHARED;
 	if (hwip_find(network, &p.address, &link, &prefix, NULL, 0) < 0 || !strcmp(link.name, "lo"))
 		return CLU_A_PRESENT;
 	snprintf(detail, sizeof(detail), "ip address del %.*s/%u dev %s", (int)strcspn(ip_parameter("address"), "/"),
@@ -369,6 +369,8 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return address();
 	case CLU_Q_ROUTER_FILE:
 		return router_file(arguments[0], arguments[1]);
+	case CLU_Q_ROUTER_ADDRESSES:
+		return preflight_router_takes(arguments[0], detail) ? CLU_A_SHARED : CLU_A_PRESENT;
 	case CLU_Q_USER:
 		return user(arguments[0]);
 	case CLU_Q_UNIT:
@@ -393,6 +395,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return idle_address();
 	case CLU_Q_MOUNTPOINT:
 	case CLU_Q_ROUTER:
+	case CLU_Q_EARLIER_ADDRESS:
 		break;
 	}
 	return CLU_A_UNKNOWN;
@@ -455,10 +458,12 @@ static int answer_all(struct question *all, size_t n)
 			r = preflight_resolve_mountpoint(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_ROUTER && all[i].line[1])
 			r = preflight_add_router(all[i].line + 2);
+		else if (all[i].line[0] == CLU_Q_EARLIER_ADDRESS && all[i].line[1])
+			r = preflight_add_earlier_address(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_BOOT_UNIT && all[i].line[1])
 			preflight_boot_expect(all[i].line + 2);
 	for (struct question *q = all; !r && q < all + n && written < CLU_PREFLIGHT_OUTPUT_MAX; q++) {
-		bool is_context = *q->line == CLU_Q_MOUNTPOINT || *q->line == CLU_Q_ROUTER;
+		bool is_context = !clu_preflight_gets_answer((enum clu_question)q->line[0]);
 		struct question **first = is_context ? NULL : tsearch(q, &answered, by_line);
 
 		if (!first) {

@@ -4,7 +4,6 @@
 #include "preflight_routers.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +21,14 @@ struct router {
 	char arguments[];
 };
 
+struct earlier {
+	struct earlier *next;
+	const char *address, *services;
+	char arguments[];
+};
+
 static struct router *routers;
+static struct earlier *earlier_addresses;
 
 int preflight_add_router(const char *arguments)
 {
@@ -40,6 +46,26 @@ int preflight_add_router(const char *arguments)
 	r->next = routers;
 	routers = r;
 	return r->source ? 0 : -ENOMEM;
+}
+
+int preflight_add_earlier_address(const char *arguments)
+{
+	struct earlier *e;
+	char *services;
+
+	if (strncmp(arguments, "address=", strlen("address=")) != 0 || !strstr(arguments, "\twith="))
+		return 0;
+	e = calloc(1, sizeof(*e) + strlen(arguments) + 1);
+	if (!e)
+		return -ENOMEM;
+	memcpy(e->arguments, arguments, strlen(arguments));
+	services = strstr(e->arguments, "\twith=");
+	*services = '\0';
+	e->address = e->arguments + strlen("address=");
+	e->services = services + strlen("\twith=");
+	e->next = earlier_addresses;
+	earlier_addresses = e;
+	return 0;
 }
 
 /* Only a question reads the file, so that rgmanager learns of one that hangs. */
@@ -73,16 +99,42 @@ static bool have_common_name(const char *list, const char *other_list)
 	return false;
 }
 
-bool preflight_router_has(const struct hwip_addr *address, const char *services, char ret_service[CLU_PREFLIGHT_DETAIL_MAX])
+static bool collides(struct router *r, const char *address, const char *services)
 {
-	struct lvs_addr wanted = { .family = address->family };
+	char text[LVS_ADDR_TEXT];
+	struct lvs_addr wanted;
 
-	memcpy(wanted.a, address->bytes, address->family == AF_INET ? sizeof(struct in_addr) : sizeof(wanted.a));
+	snprintf(text, sizeof(text), "%.*s", (int)strcspn(address, "/"), address);
+	return lvs_addr_parse(text, &wanted) == 0 && !have_common_name(r->services, services) && conf_of(r) &&
+	       lvs_conf_floats(r->conf, &wanted);
+}
+
+bool preflight_router_has(const char *address, const char *services, char ret_detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	for (const struct earlier *e = earlier_addresses; e; e = e->next)
+		if (!strcmp(e->address, address) && !strcmp(e->services, services))
+			return false;
 	for (struct router *r = routers; r; r = r->next) {
-		if (have_common_name(r->services, services) || !conf_of(r) || !lvs_conf_floats(r->conf, &wanted))
+		if (!collides(r, address, services))
 			continue;
-		snprintf(ret_service, CLU_PREFLIGHT_DETAIL_MAX, "%.*s", (int)strcspn(r->services, ","), r->services);
+		snprintf(ret_detail, CLU_PREFLIGHT_DETAIL_MAX, "%.*s", (int)strcspn(r->services, ","), r->services);
 		return true;
+	}
+	return false;
+}
+
+bool preflight_router_takes(const char *service, char ret_detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	for (struct router *r = routers; r; r = r->next) {
+		bool is_its = strcspn(r->services, ",") == strlen(service) && !strncmp(r->services, service, strlen(service));
+
+		for (const struct earlier *e = is_its ? earlier_addresses : NULL; e; e = e->next) {
+			if (!collides(r, e->address, e->services))
+				continue;
+			snprintf(ret_detail, CLU_PREFLIGHT_DETAIL_MAX, "%s of %.*s", e->address, (int)strcspn(e->services, ","),
+				e->services);
+			return true;
+		}
 	}
 	return false;
 }

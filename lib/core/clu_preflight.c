@@ -5,6 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+bool clu_preflight_gets_answer(enum clu_question question)
+{
+	return question != CLU_Q_MOUNTPOINT && question != CLU_Q_ROUTER && question != CLU_Q_EARLIER_ADDRESS;
+}
+
 const char *clu_preflight_noun(enum clu_question question)
 {
 	static const char *const nouns[] = {
@@ -12,6 +17,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_FILE] = "file",
 		[CLU_Q_SAME_FILE] = "file",
 		[CLU_Q_ROUTER_FILE] = "file",
+		[CLU_Q_ROUTER_ADDRESSES] = "router of",
 		[CLU_Q_KEY] = "cluster key",
 		[CLU_Q_DEVICE] = "device",
 		[CLU_Q_VACANT] = "mount point",
@@ -111,9 +117,10 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 			r->digest);
 		return true;
 	}
-	if (r->answer == CLU_A_OF_ROUTER) {
-		clu_buf_printf(why, "%s also belongs to the router of %s", r->subject, r->detail);
-		clu_buf_str(remedy, "take it out of the router's configuration, or give this service another address");
+	if (r->answer == CLU_A_SHARED) {
+		clu_buf_printf(why, "%s %s %s", r->subject,
+			r->question == CLU_Q_IDLE_ADDRESS ? "also belongs to the router of" : "also has the address", r->detail);
+		clu_buf_str(remedy, CLU_PREFLIGHT_UNSHARE);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

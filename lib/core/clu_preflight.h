@@ -14,6 +14,7 @@
 enum clu_question {
 	CLU_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
 	CLU_Q_ROUTER = 'R', /* with=SERVICE,... that share its node, then see clu_preflight_end_router(). It gets no answer */
+	CLU_Q_EARLIER_ADDRESS = 'E', /* as CLU_Q_IDLE_ADDRESS: a router that has it too gives way. It gets no answer */
 	CLU_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
 	CLU_Q_FILE = 'f', /* paths or patterns; one is enough */
 	CLU_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow CLU_A_PRESENT */
@@ -25,6 +26,7 @@ enum clu_question {
 	CLU_Q_DRBD = 'r', /* the name of a resource */
 	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
 	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
+	CLU_Q_ROUTER_ADDRESSES = 'O', /* a service: its routers have no earlier address */
 	CLU_Q_USER = 'u',
 	CLU_Q_UNIT = 's',
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
@@ -41,6 +43,7 @@ enum clu_question {
 };
 
 #define CLU_PREFLIGHT_ROUTER_FILE "/etc/sysconfig/ha/lvs.cf" /* of an <lvs> without file= */
+#define CLU_PREFLIGHT_UNSHARE "give the service another address, or take this one out of the router's configuration on all nodes"
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */
@@ -67,7 +70,7 @@ enum clu_answer {
 	CLU_A_IN_USE = 'u',
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
-	CLU_A_OF_ROUTER = 'R', /* a router that may run on another node has this address too; the detail is its service */
+	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */
 	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
 	CLU_A_AT_BOOT = 'b',
 	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
@@ -95,6 +98,7 @@ struct clu_preflight_result {
 	const char *package; /* that provides the subject; NULL: none is known */
 };
 
+bool clu_preflight_gets_answer(enum clu_question question);
 const char *clu_preflight_noun(enum clu_question question); /* "file", "unit" */
 /* false: the answer is no fault, and nothing is appended. */
 bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy);

@@ -26,7 +26,7 @@ struct rg_requirements {
 	struct rg_requirement *list;
 	unsigned n, room, answered;
 	struct clu_buf context; /* lines for the program that get no answer */
-	bool has_routers; /* the context names one */
+	const struct rg_rm *with_routers; /* NULL: the context names no router; valid only while the list is filled */
 	bool has_volumes; /* a resource of rg_require_storage() may make block devices appear */
 	int error; /* 0 or -ENOMEM */
 };

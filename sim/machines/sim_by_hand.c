@@ -107,7 +107,7 @@ void sim_preflight(struct sim_world *w, unsigned node, const struct clu_run *run
 	for (char *line = input.data, *next; line && len + 2 < sizeof(end->output) && (next = strchr(line, '\n'));
 		line = next + 1) {
 		*next = '\0';
-		if (*line == CLU_Q_MOUNTPOINT || *line == CLU_Q_ROUTER)
+		if (!clu_preflight_gets_answer((enum clu_question)line[0]))
 			continue;
 		line[2 + strcspn(line + 2, "\t")] = '\0';
 		end->output[len++] = answer(w, node, line);

@@ -63,6 +63,8 @@ printf 'floating_address = 10.0.0.7 here\nvirtual v {\nactive = 1\naddress = 10.
 expect 0 '^RR\+aa$' ask "R with=service:r $tmp/lvs.cf" "A address=10.0.0."{9,7/24,6}" with=service:s" \
 	"A address=10.0.0.9 with=service:"{r,s\,service:r}
 FIELD=2 expect 0 '^Rservice:r$' ask "R with=service:r,service:x $tmp/lvs.cf" "A address=10.0.0.7 with=service:s"
+FIELD=2 expect 0 '^\+R10.0.0.7/24 of service:s\+$' ask "R with=service:r $tmp/lvs.cf" {E,A}" address=10.0.0.7/24 with=service:s" \
+	"O service:"{r,other}
 expect 0 '^R$' sh -c 'printf "R\twith=r\t/none floating_address%%20=%%2010.0.0.7%%20here;\nA\taddress=10.0.0.7\twith=s\n" |
 	./hawser-preflight | head -1'
 mkdir -p "$tmp/run/systemd/units"

@@ -12,6 +12,7 @@
 #include "rg_identity.h"
 
 #define DISTRIBUTION_AGENTS "/usr/lib/ocf/"
+#define MAX_LEADERS 5 /* steps of with= that are followed */
 
 _Static_assert(sizeof(((struct rg_requirement *)0)->svc) == RG_NAME_MAX, "a question holds the name of its service");
 
@@ -22,7 +23,7 @@ struct walk {
 	const struct rg_inst *inst;
 	const struct rg_policy *policy;
 	bool after_volumes, after_anything;
-	bool after_services, may_run, has_ipv4, has_ipv6;
+	bool after_services, may_run, came_first, has_ipv4, has_ipv6;
 };
 
 bool rg_is_ocf_element(const struct rg_inst *i)
@@ -112,22 +113,23 @@ void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const c
 	r->error = r->context.error ? r->context.error : r->error;
 }
 
-/* Two services share their node if one of these names is in the list of both. */
-static void put_companions(const struct rg_policy *p, struct clu_buf *ret)
+/* Two services share their node if a name is in the lists of both. */
+static void put_leaders(const struct rg_rm *rm, const struct rg_policy *p, unsigned depth, struct clu_buf *ret)
 {
-	clu_buf_printf(ret, "\twith=%s", p->service);
-	for (const struct rg_ref *ref = p->with.soft ? NULL : p->with.first; ref; ref = ref->next)
-		clu_buf_printf(ret, ",%s", ref->name);
+	clu_buf_printf(ret, depth ? ",%s" : "\twith=%s", p->service);
+	for (const struct rg_ref *ref = p->with.soft || depth == MAX_LEADERS ? NULL : p->with.first; ref; ref = ref->next)
+		if (rg_rm_policy(rm, ref->name))
+			put_leaders(rm, rg_rm_policy(rm, ref->name), depth + 1, ret);
 }
 
-void rg_require_routers(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root)
+void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const struct rg_policy *p, struct rg_inst *root)
 {
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
 		if (i->type->kind != CLU_RES_ROUTER)
 			continue;
-		r->has_routers = true;
+		r->with_routers = rm;
 		clu_buf_printf(&r->context, "%c", CLU_Q_ROUTER);
-		put_companions(p, &r->context);
+		put_leaders(rm, p, 0, &r->context);
 		clu_preflight_end_router(rg_inst_value(i, "file"), rg_inst_value(i, "config"), &r->context);
 	}
 	r->error = r->context.error ? r->context.error : r->error;
@@ -186,6 +188,8 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 	const char *value = clu_res_value(&r->res, CLU_RES_SUBJECT), *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
 	struct clu_buf arguments = CLU_BUF_INIT;
 
+	if (clu_res_is(&r->res, CLU_RES_ROUTER) && w->all->with_routers)
+		add(w, CLU_Q_ROUTER_ADDRESSES, w->policy->service);
 	if (!value || strpbrk(value, "\t\n") || strpbrk(r->identity, "\t\n") || !clu_res_is_exclusive(&r->res) ||
 		(r->sharing == RG_SHARED && !clu_res_is_read_only(&r->res)))
 		return false;
@@ -202,8 +206,10 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 			add(w, CLU_Q_BOOT_MOUNT, value);
 	} else if (clu_res_is(&r->res, CLU_RES_ADDRESS)) {
 		clu_buf_printf(&arguments, "address=%s", value);
-		if (w->all->has_routers)
-			put_companions(w->policy, &arguments);
+		if (w->all->with_routers)
+			put_leaders(w->all->with_routers, w->policy, 0, &arguments);
+		if (w->all->with_routers && w->came_first)
+			clu_buf_printf(&w->all->context, "%c\t%s\n", CLU_Q_EARLIER_ADDRESS, clu_buf_text(&arguments));
 		add_idle(w, CLU_Q_IDLE_ADDRESS, &arguments, value, r->identity);
 	} else if (clu_res_is(&r->res, CLU_RES_VOLUME)) {
 		clu_buf_printf(&arguments, "%s%s", r->identity, w->may_run ? "" : "\t" CLU_PREFLIGHT_AMBIGUOUS);
@@ -233,10 +239,12 @@ void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, co
 }
 
 /* From the document: a node's trees lack what is below a missing agent, and follow an update only between operations. */
-void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run)
+void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run, bool came_first)
 {
+	struct walk w = { .all = r, .svc = p->name, .policy = p, .may_run = may_run, .came_first = came_first };
+
 	if (!p->node)
-		(void)rg_each_resource(p, require_idle, &(struct walk){ r, p->name, .policy = p, .may_run = may_run });
+		(void)rg_each_resource(p, require_idle, &w);
 }
 
 void rg_require_key(struct rg_requirements *r, const char *path)

@@ -8,11 +8,12 @@
 
 /* First for the trees of all services: a file of one service may be on the disk of another. libexec: Hawser's folder. */
 void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const char *libexec);
-void rg_require_routers(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root); /* that may start here */
+/* And for each service whose routers may start here. */
+void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const struct rg_policy *p, struct rg_inst *root);
 /* Then for each service that the node may run. */
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
-/* And for every service. may_run: on this node. */
-void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run);
+/* And for every service. may_run: on this node. came_first: a router that has one of its addresses gives way. */
+void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run, bool came_first);
 void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, const struct rg_policy *p,
 	const struct rg_inst *i); /* i has a check */
 void rg_require_key(struct rg_requirements *r, const char *path);

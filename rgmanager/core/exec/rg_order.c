@@ -2,9 +2,12 @@
 /* The order that placement asks for among the programs of this node. */
 #include "rg_exec_priv.h"
 
+/* The agent of a shared address would find, and remove, that of the other service. */
 bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s)
 {
-	return (!rg_belongs_on(&rg->cluster, s, rg->self) || rg_is_outsider(rg, s)) && !s->local->active && !s->local->resumed;
+	return !s->local->active && !s->local->resumed &&
+	       (!rg_belongs_on(&rg->cluster, s, rg->self) || rg_is_outsider(rg, s) ||
+		       rg_obstacle_at(s, rg->self, RG_SHARED_ADDRESS));
 }
 
 /* Without quorum nobody learns how a migration ends. */

@@ -24,6 +24,7 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 {
 	struct rg_verdict v = { .runs = rg_state_active(s->state) && s->owner == nodeid };
 	struct rg_place places[RG_MAX_NODES];
+	const struct rg_obstacle *own = rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE);
 	const struct rg_place *q = NULL;
 
 	for (unsigned i = rg_places(c, s, places); i--;)
@@ -35,12 +36,14 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 		clu_buf_str(why, rg_why_not_text(RG_NOT_MEMBER));
 	else if ((q->why == RG_FITS || q->why == RG_TRIED) && rg_start_failure_at(s, nodeid))
 		clu_buf_printf(why, "its last start there failed: %s", rg_start_failure_at(s, nodeid));
+	else if (q->why == RG_FITS && rg_active_elsewhere(s, nodeid))
+		clu_buf_printf(why, "its start there waits: %s", rg_active_elsewhere(s, nodeid)->why);
 	else if (q->why == RG_FITS)
 		say_fits(c, s, q, why);
 	else
 		rg_place_why_not(s, q, why);
-	if (!v.runs && rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE))
-		clu_buf_printf(why, "; %s", rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE)->why);
+	if (!v.runs && own && !strstr(clu_buf_text(why), own->why))
+		clu_buf_printf(why, "; %s", own->why);
 	if (q && (v.runs || q->why != RG_UNHEALTHY) && rg_is_unhealthy(rg_node_find(c, nodeid)))
 		clu_buf_printf(why, "; the node %s", rg_why_not_text(RG_UNHEALTHY));
 	return v;

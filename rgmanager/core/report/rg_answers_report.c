@@ -95,7 +95,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 		return false;
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
-	ret->kind = q->answer == CLU_A_OF_ROUTER ? RG_ACTIVE_THERE : ret->kind;
+	ret->kind = q->answer == CLU_A_SHARED ? RG_SHARED_ADDRESS : ret->kind;
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
 	clu_buf_free(&remedy);
@@ -123,7 +123,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);
 		const struct rg_obstacle *now = *found[kind].why ? &found[kind] : NULL;
 
-		if (changes && kind != RG_ACTIVE_THERE)
+		if (changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS)
 			now = known;
 		if (now && kind == RG_CANNOT_START && ++r->hindrances > MAX_HINDRANCES)
 			now = NULL;

@@ -205,8 +205,7 @@ static void add_finding(struct rg *rg, struct findings *all, const char *svc, co
 /* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
 static void add_fault(struct rg *rg, const struct rg_requirement *q, struct findings *all)
 {
-	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE ||
-			   q->answer == CLU_A_OF_ROUTER;
+	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE;
 
 	if (is_shown(rg, q) && (rg_requirement_fault(q, &all->why, &all->remedy) || is_compared(q)))
 		add_finding(rg, all, q->svc, has_subject ? q->subject : "", q);
@@ -318,6 +317,15 @@ static bool is_awaited(const struct rg *rg)
 	return me && me->answers && !rg->preflight->broken && (!me->checked || me->round < rg->cluster.round);
 }
 
+/* A router that gets an address of such a service is barred. Otherwise the service is. */
+static bool had_addresses_first(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	bool is_updated = s->planned && me && !me->checked;
+
+	return (s->owner || s->last_owner) && s->state != RG_DISABLED && !is_updated && !rg_active_elsewhere(s, 0);
+}
+
 static void begin(struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
@@ -337,7 +345,7 @@ static void begin(struct rg *rg)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
 		if (c->svcs[i]->policy && c->svcs[i]->state != RG_DISABLED && rg_may_inherit(c, c->svcs[i], rg->self))
-			rg_require_routers(&p->run, c->svcs[i]->policy, newest_tree(c->svcs[i]));
+			rg_require_routers(&p->run, c->rm, c->svcs[i]->policy, newest_tree(c->svcs[i]));
 	}
 	if (key && !p->active_only)
 		rg_require_key(&p->run, key);
@@ -348,7 +356,7 @@ static void begin(struct rg *rg)
 		if (s->policy && !p->active_only && newest_tree(s) && rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
 		if (s->policy)
-			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self));
+			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self), had_addresses_first(rg, s));
 		if (probes && rg_may_inherit(c, s, rg->self))
 			rg_presence_probe(rg, s, &p->run);
 		if (s->local->rebuild)

@@ -13,7 +13,7 @@ bool rg_shows_presence(const struct rg *rg)
 /* What other nodes or other services may have active at the same time tells nothing about this service. */
 void rg_presence_probe(const struct rg *rg, const struct rg_svc *s, struct rg_requirements *all)
 {
-	struct rg_inst *tree = s->local->op.kind ? NULL : s->local->tree;
+	struct rg_inst *tree = s->local->op.kind || rg_obstacle_at(s, rg->self, RG_SHARED_ADDRESS) ? NULL : s->local->tree;
 
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 		if (i->n_checks && i->res_id && !i->role && i->state != RG_I_DISABLED && !rg_other_users(rg, i) &&

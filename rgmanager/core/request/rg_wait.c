@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What a service waits for, and the command that ends the wait. */
+#include "clu_preflight.h"
 #include "rg_preflight.h"
 #include "rg_request_priv.h"
 
@@ -178,6 +179,8 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 	if (!rg_is_member(&rg->cluster, o->nodeid))
 		clu_buf_printf(&remedy->text, "start hawser.target on %s; if that node is off, disable and enable %s",
 			rg_node_name(rg, o->nodeid), s->name);
+	else if (o->kind == RG_SHARED_ADDRESS)
+		clu_buf_str(&remedy->text, CLU_PREFLIGHT_UNSHARE);
 	else if (o->kind == RG_ACTIVE_THERE)
 		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
 			rg_preflight_remedy(rg, o));

@@ -68,7 +68,8 @@ const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t n
 		const struct rg_obstacle *o = &s->obstacles[i];
 
 		/* A disk that is mounted in the wrong place bars its own node too. */
-		if (o->kind == RG_ACTIVE_THERE && (o->nodeid != nodeid || o->ability == RG_UNABLE) && o->nodeid != s->owner)
+		if (o->kind == RG_SHARED_ADDRESS ||
+			(o->kind == RG_ACTIVE_THERE && (o->nodeid != nodeid || o->ability == RG_UNABLE) && o->nodeid != s->owner))
 			return o;
 	}
 	return NULL;

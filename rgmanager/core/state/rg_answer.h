@@ -13,9 +13,10 @@ enum rg_ability {
 };
 
 enum rg_obstacle_kind {
-	RG_ACTIVE_THERE, /* a disk or an address of the service is active there without a service, or is a router's */
+	RG_ACTIVE_THERE, /* a disk or an address of the service is active there, and no service has started it */
 	RG_DATA_IN_USE, /* a mount would hide the data of a running server */
 	RG_CANNOT_START,
+	RG_SHARED_ADDRESS, /* a router and another service have one address; it bars the later of the two on all nodes */
 	RG_TRACKED, /* by the programs and links that the service tracks */
 	RG_START_HAS_FAILED,
 	RG_NOBSTACLES

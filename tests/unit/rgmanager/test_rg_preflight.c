@@ -42,6 +42,8 @@ static const char *fault_of(const char *line)
 		return "a00000001\n\tumount /mnt\n";
 	if (strstr(line, "with="))
 		return "R\n\tservice:lvs\n";
+	if (question == 'O')
+		return "R\n\t10.0.0.9 of service:db\n";
 	if (question == 'A' || question == 'D' || question == 'V')
 		return "a\n";
 	if (question == 'F')
@@ -59,7 +61,7 @@ static void answer(struct world *w, unsigned node, const char *missing)
 
 	last_missing[node] = missing;
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
-		if (*line != CLU_Q_MOUNTPOINT && *line != CLU_Q_ROUTER)
+		if (clu_preflight_gets_answer((enum clu_question)line[0]))
 			clu_buf_str(&out, missing && !strncmp(line, missing, strlen(missing)) ? fault : "+\n");
 	end(w, node, (struct clu_child_end){ .tail = clu_buf_text(&out) });
 	clu_buf_free(&out);
@@ -563,6 +565,26 @@ static void an_address_of_a_router_starts_in_no_other_service(void **state)
 	assert_int_equal(w_result(w, w_op(w, 2, "disable", "service:lvs", 0)), RG_ESUCCESS);
 	check_again(w, "A\taddress=10.0.0.9\twith=service:db");
 	assert_true(w_logged(w, "start ip:10.0.0.9"));
+
+	/* Now the router is the later one. */
+	op = w_op(w, 2, "enable", "service:lvs", 0);
+	answer_all(w, "O");
+	assert_non_null(strstr(w->preflight[2].input, "E\taddress=10.0.0.9\twith=service:db\n"));
+	assert_int_equal(w_result(w, op), RG_EAGAIN);
+	assert_non_null(strstr(w_told(w, 3, "service:lvs")->wait, "also has the address 10.0.0.9 of service:db"));
+	w_free(w);
+}
+
+static void a_new_service_with_the_address_of_a_router_is_not_stopped_beside_it(void **state)
+{
+	struct world *w = checked(HEAD("1") "<service name='lvs'><lvs name='r'/></service>" TAIL, NULL);
+
+	w_config(w, HEAD("2") "<service name='lvs'><lvs name='r'/></service><service name='db'><ip address='10.0.0.9'/></service>"
+			      "<service name='a' with='b'><ip address='10.0.0.8'/></service><service name='b' with='lvs'/>" TAIL);
+	answer_all(w, "A\taddress=10.0.0.9\twith=service:db");
+	assert_non_null(strstr(w->preflight[2].input, "A\taddress=10.0.0.8\twith=service:a,service:b,service:lvs\n"));
+	assert_false(w_logged(w, "n2 stop ip:10.0.0.9"));
+	assert_false(w_logged(w, "start ip:10.0.0.9"));
 	w_free(w);
 }
 
@@ -746,6 +768,7 @@ int main(void)
 		cmocka_unit_test(a_member_outside_of_the_domain_keeps_its_volume),
 		cmocka_unit_test(after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers),
 		cmocka_unit_test(an_address_of_a_router_starts_in_no_other_service),
+		cmocka_unit_test(a_new_service_with_the_address_of_a_router_is_not_stopped_beside_it),
 		cmocka_unit_test(the_detail_of_an_answer_is_no_answer),
 		cmocka_unit_test(a_volume_that_is_active_elsewhere_blocks_the_start),
 		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),

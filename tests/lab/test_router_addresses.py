@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A router's lvs.cf and a service name one address. The one that had it first goes on, and the tools name the other."""
+import pytest
+from hawserlab import lab_cluster, lab_conf, wait_for
+from hawserlab.lab_agents import sh
+
+LVS_CF = "/etc/sysconfig/ha/lvs.cf"
+OTHER = "10.77.0.210"
+VIRTUAL = """virtual %s {
+    active = 1
+    address = %s eth0:%d
+    port = 80
+    scheduler = rr
+    server w {
+        address = 10.77.3.11
+        active = 1
+    }
+}
+"""
+ROUTER = "network = nat\nnat_router = 10.77.3.254 eth3:1\n" + VIRTUAL % ("web", lab_conf.VIP, 1)
+
+
+@pytest.fixture(name="cluster")
+def pair_with_a_router():
+    conf = lab_conf.cluster_conf(2, rm=lab_conf.LVS_SERVICE, cman='<cman two_node="1" expected_votes="1"/>', token=3000,
+                                 post_join_delay=60)
+    cluster = lab_cluster.make(2, conf, web=1, boot_delay=600)
+    with cluster.lab:
+        for node in cluster.lab.nodes:
+            node.write(LVS_CF, ROUTER)
+        cluster.start(timeout=100)
+        cluster.wait_service()
+        yield cluster
+
+
+def put(node, address):
+    node.write("/var/s.xml", '<service name="s"><ip address="%s" sleeptime="0"/></service>' % address)
+    return node.run("ccs_tool", "put", "--wait", "/var/s.xml", timeout=120)
+
+
+def said(node, *argv):
+    return " ".join(node.run(*argv, timeout=60).out.replace("service:", "").split())
+
+
+def test_a_service_does_not_get_the_address_of_a_router(cluster):
+    router = cluster.lab.node(cluster.wait_service().owner)
+    standby = next(node for node in cluster.lab.nodes if node is not router)
+    assert put(router, lab_conf.VIP).code != 0
+    assert "also belongs to the router of lvs" in said(router, "clustat", "--survival")
+
+    sh(router, "ccs_tool maintenance on")
+    sh(router, "ccs_tool maintenance off")
+    router.crash()
+    wait_for(lambda: lab_conf.VIP in said(standby, "ip", "-o", "address"), "the router's failover", 60)
+    assert "also belongs to the router of lvs" in said(standby, "clusvcadm", "--why", "s")
+    assert "service:s: start begins" not in standby.log("rgmanager.log")
+
+
+def test_a_router_does_not_get_the_address_of_a_service(cluster):
+    n1 = cluster.lab.nodes[0]
+    assert put(n1, OTHER).code == 0
+    for node in cluster.lab.nodes:
+        node.write(LVS_CF, ROUTER + VIRTUAL % ("more", OTHER, 2))
+    assert "also has the address %s of s" % OTHER in said(n1, "clustat", "--survival")
+    sh(n1, "clusvcadm -R s")

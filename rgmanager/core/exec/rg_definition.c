@@ -44,9 +44,11 @@ void rg_definition_prepare(struct rg *rg)
 		use_document(rg, rg->cluster.rm->conf);
 }
 
-static void write_header(const struct rg_local *l, struct clu_buf *ret)
+static void write_header(const struct rg *rg, const struct rg_local *l, struct clu_buf *ret)
 {
-	bool may_be_partial = l->stop_failed || l->init_failed || l->look;
+	/* In maintenance mode a node without quorum also stops what it has never started. */
+	bool never_started = rg->cluster.maintenance && l->tree && l->tree->state == RG_I_STOPPED && l->op.kind != RG_OP_START;
+	bool may_be_partial = l->stop_failed || l->init_failed || l->look || never_started;
 
 	if (l->runs_without)
 		clu_buf_printf(ret, WITHOUT "%u\n", l->runs_without);
@@ -116,7 +118,7 @@ void rg_definition_record(struct rg *rg, struct rg_svc *s)
 	if (!rg->opt.keeps_definitions)
 		return;
 	if (tree)
-		write_header(l, &header);
+		write_header(rg, l, &header);
 	rg->error = header.error ? header.error : rg->error;
 	if (l->recorded_conf != (tree ? tree->conf : NULL) || header.len != l->recorded_header.len ||
 		(header.len && memcmp(header.data, l->recorded_header.data, header.len) != 0)) {

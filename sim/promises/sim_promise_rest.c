@@ -234,7 +234,7 @@ static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s
 		const struct rg_svc *o = c->svcs[i];
 
 		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ledger_has(o, nodeid, RG_UNATTENDED)) ||
-			failed_after_start_of(o, s) || must_give_way(c, o, s))
+			(nodeid == s->owner && failed_after_start_of(o, s)) || must_give_way(c, o, s))
 			continue;
 		if (is_rule_for(&s->policy->apart, o) || (o->policy && is_rule_for(&o->policy->apart, s)))
 			return false;

@@ -56,7 +56,7 @@ static bool has_field(const void *data, size_t len)
  *
  * When a group's members only come, newly started, or go in order, and so whenever the version that it speaks
  * changes, nothing that runs is stopped. Only a move to a better node, or the
- * displacement by a better exclusive rank or by a demand with a better priority, may have waited for that moment.
+ * displacement by a better exclusive rank, or by demand= or apart= with a better priority, may have waited for that moment.
  * So may the stops of a
  * partition without quorum, when the member that goes was the last one that had not said so.
  */
@@ -69,7 +69,7 @@ void sim_promise_upgrade_stops_nothing(struct sim_world *w, unsigned node, const
 		return;
 	if (h->orderly && strcmp(note->u.note.event, "rg.state") == 0 && strcmp(note->u.note.from, "started") == 0 &&
 		strncmp(note->u.note.why, "relocating to better node", 25) != 0 && !strstr(note->u.note.why, "exclusive rank") &&
-		!strstr(note->u.note.why, "needs its room and has the better priority"))
+		!strstr(note->u.note.why, "and has the better priority"))
 		sim_fail(w, "proto: %s is %s on node %u because members came or went in order, or are of another version (%s)",
 			note->u.note.object, note->u.note.to, node, note->u.note.why);
 }

@@ -201,6 +201,8 @@ static void history_failed(struct ccsd_core *c, int error, struct clu_out *out)
 {
 	char why[CCSD_REASON_MAX];
 
+	/* The entry may be on the disk all the same. So its place is written again, whichever version is agreed by then. */
+	c->newest.digest = 0;
 	c->history_retry_ms = retry_at(c, c->history_failures++);
 	snprintf(why, sizeof(why), "version %llu is agreed, but cannot be kept in the history: %s; make room or mend the "
 		"folder, it is tried again", (unsigned long long)ccsd_doc_version(c->store_doc), strerror(-error));

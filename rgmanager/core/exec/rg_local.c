@@ -225,8 +225,13 @@ void rg_local_act(struct rg *rg)
 	rg_slots_fill(rg);
 	for (unsigned i = rg->cluster.n_svcs; any_gone && i--;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
-		const struct rg_local *l = s->local;
+		struct rg_local *l = s->local;
 
+		/* After a merge the group may know nothing of the failed stop. It is repeated as that of a resumed service is. */
+		if (rg_svc_is_over(s) && !l->op.kind && l->active && l->stop_failed && !l->excused && l->tree) {
+			l->resumed = l->init_failed = l->inited = true;
+			l->active = l->stop_failed = false;
+		}
 		if (rg_svc_is_over(s) && !l->op.kind && (!rg_may_hold_tree(l) || (l->active && l->stop_failed)))
 			rg_svc_drop(rg, s);
 	}

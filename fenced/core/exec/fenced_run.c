@@ -237,6 +237,10 @@ static void run_proceed(struct fdom *d, struct fdom_run *r, bool heard)
 		run_failed(d, r, "it is no victim any more", true);
 		return;
 	}
+	if (!r->step && r->method < r->plan->n_methods && fdom_is_harmless(&d->domain, n)) {
+		run_failed(d, r, "it is back, and needs no further method", true);
+		return;
+	}
 	v = fdom_verdict(d, n, r->step ? FDOM_STAGE_DEVICE : FDOM_STAGE_METHOD);
 	/* With no method left, the run only has to report its failure. */
 	if (v.wait == FDOM_WAIT_TURN && r->method == r->plan->n_methods)

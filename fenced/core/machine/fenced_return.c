@@ -104,8 +104,6 @@ void fdom_on_report(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	fdom_expel_heard(d, n, m->boot);
 	if (n->v.gone) {
 		fdom_services_set(d, n, m->services, m->left);
-		if (m->merged)
-			release_restarted(d, n);
 		return;
 	}
 	n->boot = m->boot;

@@ -174,6 +174,27 @@ static void test_rebooted_node_does_not_take_the_state(void **state)
 	}
 }
 
+/* The agent may have asked for "off" already. A node that served meanwhile would lose its power. */
+static void test_a_rebooted_node_waits_for_the_agent_that_runs(void **state)
+{
+	fw_init(&w, 2, FW_DEFAULTS);
+	w.votes_needed = 1;
+	w.lax = true;
+	fw_all_join(&w);
+	fw_crash(&w, 2);
+	fw_side(&w, 2, 1);
+	fw_start(&w, 2);
+	assert_int_equal(fw_ask(&w, 2, "join", 0, true), 0);
+	fw_side(&w, 2, 0);
+	fw_change(&w);
+	assert_non_null(fw_victim(&w, 1, 2));
+	fw_child_end(&w, 1, 2, 1, "no answer");
+	assert_null(fw_victim(&w, 1, 2));
+	assert_int_equal(w.n[1].news->n_members, 2);
+	assert_int_equal(fw_started(&w, 1, 2), 1); /* the second method is not tried */
+	fw_done(&w);
+}
+
 static void test_innocent_merge(void **state)
 {
 	innocent_merge(FW_DEFAULTS);
@@ -298,6 +319,7 @@ int main(void)
 		cmocka_unit_test(test_late_join_does_not_take_over),
 		cmocka_unit_test(test_newcomer_knows_the_victims),
 		cmocka_unit_test(test_dirty_merge_stays_victim),
+		cmocka_unit_test(test_a_rebooted_node_waits_for_the_agent_that_runs),
 		cmocka_unit_test(test_innocent_merge),
 		cmocka_unit_test(test_rebooted_node_does_not_take_the_state),
 		cmocka_unit_test(test_innocent_merge_of_two_quorate_nodes),

@@ -74,6 +74,8 @@ def mount_disk(admin: Admin, role: str, disk: str) -> None:
     site, node, device = admin.site, admin.member(role), life_file.DEVICE % disk
     if disk not in site.devices or disk == "spare" and "disk spare" in life_file.things_of(site.conf):
         raise Skipped("there is no such disk to work on")
+    if node not in admin.running():
+        raise Skipped("no cluster manager sees the mounts of a node where it is stopped")
     if disk != "spare":
         life_commands.disable(admin, disk)
     if not admin.quiet or admin.mistaken or life_kernel.users(admin.judge.look(), "disk " + disk):

@@ -20,7 +20,7 @@
 /* Exit codes. */
 #define CMAND_RUNS_ALREADY 4
 #define UNFENCE_NOT_NEEDED 2
-#define JOIN_AWAITS_STORAGE 3 /* a storage server may still have earlier writes of this node */
+#define JOIN_IS_HELD 3 /* by a storage server that may have earlier writes of this node, or by a fence agent that still runs */
 
 /*
  * The package corosync starts one of its own, which knows no other node. Where Pacemaker uses it, a person has to decide.
@@ -98,7 +98,7 @@ bool unit_join_fence_domain(const char *quorum_s, const char *wait_s)
 
 	do
 		code = unit_exit_code(WORDS(HAWSER_SBIN_DIR "/fence_tool", "join", "-q", quorum_s, "-w", wait_s), false);
-	while (code == JOIN_AWAITS_STORAGE);
+	while (code == JOIN_IS_HELD);
 	return !code;
 }
 

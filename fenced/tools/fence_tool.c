@@ -134,7 +134,7 @@ static int ask_until(struct clu_client *c, const char *verb, long wait_s, struct
 
 		clu_buf_free(errs);
 		r = fenced_ask_on(c, verb, NULL, 0, held ? CLU_CLIENT_DEADLINE_MS : left_ms(deadline), NULL, errs);
-		held = r == -EINPROGRESS; /* by a storage server: the last answer must still say so */
+		held = r == -EINPROGRESS; /* by a storage server or an agent: the last answer must still say so */
 		if (r == -ETIMEDOUT) {
 			clu_buf_free(errs);
 			clu_buf_printf(errs, "%s not complete: fenced has taken the request, and the domain has not "

@@ -237,10 +237,6 @@ static void run_proceed(struct fdom *d, struct fdom_run *r, bool heard)
 		run_failed(d, r, "it is no victim any more", true);
 		return;
 	}
-	if (!r->step && r->method < r->plan->n_methods && fdom_is_harmless(&d->domain, n)) {
-		run_failed(d, r, "it is back, and needs no further method", true);
-		return;
-	}
 	v = fdom_verdict(d, n, r->step ? FDOM_STAGE_DEVICE : FDOM_STAGE_METHOD);
 	/* With no method left, the run only has to report its failure. */
 	if (v.wait == FDOM_WAIT_TURN && r->method == r->plan->n_methods)
@@ -379,14 +375,14 @@ static bool waits_in_vain(struct fdom *d, const struct fdom_run *r)
 	return !r->held && !r->child && !fdom_lease_wait(d, fdom_run_victim(d, r));
 }
 
-/* The victim is back, and no agent is at work. With an arbiter its return would begin the wait for its watchdog anew. */
+/* The victim is back, and no agent is at work: the run is between two methods, or waits for a watchdog. */
 static bool is_needless(const struct fdom *d, const struct fdom_run *r)
 {
 	const struct fdom_node *n = fdom_run_victim(d, r);
 
-	if (r->child || r->step || n->v.reason == FDOM_R_REQUEST)
+	if (r->child || r->step)
 		return false;
-	return n->v.report == FDOM_REPORT_STOPPED || (n->v.report == FDOM_REPORT_RESTARTED && n->arbitrated);
+	return n->v.report == FDOM_REPORT_RESTARTED || (n->v.report == FDOM_REPORT_STOPPED && n->v.reason != FDOM_R_REQUEST);
 }
 
 void fdom_runs_check(struct fdom *d)

@@ -40,6 +40,10 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		*why = "a storage server may still have earlier writes of this node; fence_tool ls names the server";
 		return m->token ? -EINPROGRESS : -ESTALE;
 	}
+	if (n->v.report == FDOM_REPORT_RESTARTED) {
+		*why = "a fence agent for this node has not ended yet, and may still switch it off; see fence_tool ls";
+		return m->token ? -EINPROGRESS : -ESTALE;
+	}
 	if (n->v.state != FDOM_V_NONE) {
 		*why = "this node is waiting to be fenced; restart it, or confirm with fence_ack_manual that it was off";
 		return -EBUSY;

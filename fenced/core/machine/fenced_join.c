@@ -38,7 +38,7 @@ void fdom_join_progress(struct fdom *d)
 		d->local.ring.quorum.seq < d->local.ring.view.seq)
 		return;
 	/* A tool asks again by itself. */
-	if (!d->local.join.token && self && self->v.proof.how != FDOM_H_NONE)
+	if (!d->local.join.token && self && (self->v.proof.how != FDOM_H_NONE || self->v.report == FDOM_REPORT_RESTARTED))
 		return;
 	d->local.join.due = false;
 	send_join(d, d->local.join.token);

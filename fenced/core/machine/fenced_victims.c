@@ -133,9 +133,9 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 		n->local->expel = (struct fdom_expulsion) { .aimed = false };
 	else
 		fdom_expel_fenced(d, n);
-	/* The JOIN behind a merge was refused if an agent still ran for this node. */
-	if ((done->stopped || (is_back && d->local.report.merged && !d->local.stateful)) && n->nodeid == d->self &&
-		d->local.join.wanted && !d->local.join.due)
+	/* The node was a member before the split or the merge. A tool that has asked since may have given up. */
+	if ((done->stopped || (back && d->local.report.merged)) && n->nodeid == d->self && d->local.join.wanted &&
+		!d->local.join.due)
 		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
 	d->changed = true;
 	fdom_delay_restart(d);

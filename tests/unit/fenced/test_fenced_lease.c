@@ -94,6 +94,17 @@ static void test_the_wait_ends_a_run_at_a_dead_bmc(void **state)
 	fw_done(&w);
 }
 
+static void test_a_reboot_ends_the_wait(void **state)
+{
+	armed(DOG);
+	fw_crash(&w, 3);
+	fw_advance(&w, 1000);
+	assert_non_null(fw_victim(&w, 1, 3));
+	fw_start(&w, 3);
+	assert_null(fw_victim(&w, 1, 3));
+	fw_done(&w);
+}
+
 /* The witness that was away may have renewed the victim's lease meanwhile. */
 static void test_the_wait_starts_again_with_a_new_majority(void **state)
 {
@@ -499,6 +510,7 @@ int main(void)
 		cmocka_unit_test(test_the_last_node_gets_a_lease_from_the_operator),
 		cmocka_unit_test(test_a_minority_starves_and_the_majority_feeds_on),
 		cmocka_unit_test(test_the_wait_ends_a_run_at_a_dead_bmc),
+		cmocka_unit_test(test_a_reboot_ends_the_wait),
 		cmocka_unit_test(test_the_wait_starts_again_with_a_new_majority),
 		cmocka_unit_test(test_a_node_runs_nothing_before_it_is_armed),
 		cmocka_unit_test(test_a_watchdog_that_is_added_counts_only_when_armed),

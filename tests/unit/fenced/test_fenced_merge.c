@@ -2,6 +2,7 @@
 /* The fence domain over splits: nodes that return, merges innocent and not, the state that counts. */
 #include "fdom_world.h"
 
+#include <errno.h>
 #include <string.h>
 
 static struct fw_world w;
@@ -188,6 +189,7 @@ static void test_a_rebooted_node_waits_for_the_agent_that_runs(void **state)
 	fw_side(&w, 2, 0);
 	fw_change(&w);
 	assert_non_null(fw_victim(&w, 1, 2));
+	assert_int_equal(fw_ask(&w, 2, "join", 0, true), -EINPROGRESS);
 	fw_child_end(&w, 1, 2, 1, "no answer");
 	assert_null(fw_victim(&w, 1, 2));
 	assert_int_equal(w.n[1].news->n_members, 2);

@@ -55,10 +55,6 @@ def server(spelling: str, workload: str) -> Element:
     """A native type keeps its default checks, since rgmanager watches its process."""
     tag, attributes = SERVERS[workload][spelling]
     resource = Element(tag, {"name": workload, **attributes})
-    if attributes.get("type") == "pgsql":
-        # Its start waits without end for a server that has exited, so it needs a limit under any cluster manager.
-        resource.set("__enforce_timeouts", "1")
-        resource.append(Element("action", name="start", timeout="30"))
     return resource if spelling in ("native", "replicated") else checked(resource, 5 if workload == "app" else 10)
 
 

@@ -128,7 +128,7 @@ static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 		return -EPERM;
 	}
 	/* Dealt with already: fencing it again would only hit its next start. */
-	if (n->v.state != FDOM_V_NONE || is_dealt_with(d, n, m))
+	if (n->v.state != FDOM_V_NONE || is_dealt_with(d, n, m) || fdom_yield_overtaken(d, n, m))
 		return 0;
 	if (n->member && !others(d, n)) {
 		*why = "it is the last member of the fence domain: nobody would be left to fence it, nor anybody else";

@@ -31,6 +31,9 @@ void fdom_return_downgrade(struct fdom *d); /* COMPAT: drops the state that a me
 /* fenced_yield.c */
 void fdom_yield_begin(struct fdom *d, struct fdom_node *n); /* it has to say that it runs no agent */
 void fdom_yield_end(struct fdom *d, struct fdom_node *n);
+void fdom_yield_after_loss(struct fdom *d);
+/* A VICTIM message accuses n of silence, but n's answer or the loss of a node has arrived first. */
+bool fdom_yield_overtaken(const struct fdom *d, const struct fdom_node *n, const Hawser__FdomMessage *m);
 
 /* fenced_expel.c */
 void fdom_expel_aim(struct fdom *d, struct fdom_node *n); /* a fencing is meant for the incarnation that runs now */

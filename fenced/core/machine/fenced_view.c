@@ -136,7 +136,10 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 	d->local.ring.view = v->ring;
 	d->local.ring.view_due = false;
 	d->domain.proto = v->proto;
-	d->domain.view_no += lost_nodes(v);
+	if (lost_nodes(v)) {
+		d->domain.view_no++;
+		fdom_yield_after_loss(d);
+	}
 	for (unsigned i = 0; i < v->n_left; i++) {
 		struct fdom_node *n = fdom_get(d, v->left[i].nodeid);
 

@@ -36,8 +36,22 @@ static void give_up(struct fdom *d, struct fdom_node *n)
 	n->local->yield_ms = d->now_ms + FDOM_YIELD_MS;
 	m.kind = HAWSER__FDOM_KIND__FDOM_VICTIM;
 	m.nodeid = n->nodeid;
+	m.silent = true;
+	m.view_no = d->domain.view_no;
 	m.why = (char *)"it may run fence agents that it has no right to any more, and its fenced does not answer";
 	fdom_send(d, &m);
+}
+
+/* A dead member stops the ring until its loss is noticed. Nobody can answer meanwhile, so the wait begins again. */
+void fdom_yield_after_loss(struct fdom *d)
+{
+	for (unsigned i = 0; i < d->domain.n_nodes; i++)
+		d->domain.nodes[i].local->yield_ms = d->now_ms + FDOM_YIELD_MS;
+}
+
+bool fdom_yield_overtaken(const struct fdom *d, const struct fdom_node *n, const Hawser__FdomMessage *m)
+{
+	return m->silent && d->domain.proto >= FDOM_PROTO_REPORT && (!n->yields || m->view_no != d->domain.view_no);
 }
 
 void fdom_yield_progress(struct fdom *d, bool agents_run)

@@ -156,6 +156,8 @@ static void reap_exited(struct fw_world *w);
 
 void fw_pump(struct fw_world *w)
 {
+	if (w->stalled)
+		return;
 	do {
 		while (w->head) {
 			deliver_one(w);

@@ -79,6 +79,7 @@ struct fw_world {
 	enum clu_fitness fitness;
 	uint32_t proto;				/* the highest version of daemons that start now; 0 = the newest */
 	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
+	bool stalled;				/* the ring delivers nothing */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;
 	int store_result;			/* of a write to loan_file */

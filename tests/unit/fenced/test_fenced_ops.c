@@ -110,11 +110,8 @@ static void test_given_up_master_stops_first(void **state)
 	fw_done(&w);
 }
 
-/*
- * A domain that is just being founded fences, and meets one that was cut off at work: the latter keeps its
- * state, and its first agent waits until those of the others have ended.
- */
-static void test_agents_of_a_given_up_state_end_first(void **state)
+/* A domain that is just being founded fences, and meets one that was cut off at work. The agent of n1 does not end. */
+static void merge_with_a_domain_that_fences(void)
 {
 	fw_init(&w, 5, "post_join_delay='0'");
 	fw_all_join(&w);
@@ -134,6 +131,12 @@ static void test_agents_of_a_given_up_state_end_first(void **state)
 	w.stubborn = true;
 	fw_side(&w, 4, 0);
 	fw_change(&w);
+}
+
+/* The domain that was at work keeps its state, and its first agent waits until those of the others have ended. */
+static void test_agents_of_a_given_up_state_end_first(void **state)
+{
+	merge_with_a_domain_that_fences();
 	assert_null(fw_child(&w, 4, 5));
 	assert_non_null(strstr(fw_victim(&w, 3, 5)->why, "n1, which may have fenced before and no longer may, has not stopped yet"));
 	assert_null(fw_victim(&w, 3, 1));
@@ -146,6 +149,20 @@ static void test_agents_of_a_given_up_state_end_first(void **state)
 	assert_null(fw_child(&w, 4, 5));
 	fw_crash(&w, 1);
 	assert_non_null(fw_child(&w, 4, 5));
+	fw_done(&w);
+}
+
+static void test_nobody_is_fenced_for_silence_while_the_ring_stands_still(void **state)
+{
+	merge_with_a_domain_that_fences();
+	w.stalled = true;
+	fw_advance(&w, 29000);
+	w.stalled = false;
+	fw_crash(&w, 2);
+	fw_advance(&w, 10000);
+	assert_null(fw_victim(&w, 3, 1));
+	fw_advance(&w, 10000);
+	assert_non_null(fw_victim(&w, 3, 1));
 	fw_done(&w);
 }
 
@@ -404,6 +421,7 @@ int main(void)
 		cmocka_unit_test(test_asked_for),
 		cmocka_unit_test(test_given_up_master_stops_first),
 		cmocka_unit_test(test_agents_of_a_given_up_state_end_first),
+		cmocka_unit_test(test_nobody_is_fenced_for_silence_while_the_ring_stands_still),
 		cmocka_unit_test(test_last_member_cannot_be_given_up),
 		cmocka_unit_test(test_orderly_stop),
 		cmocka_unit_test(test_corosync_gone),

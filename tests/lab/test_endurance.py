@@ -3,6 +3,7 @@
 
 HAWSER_CYCLES sets how often (default 3; 50 before a release).
 """
+import contextlib
 import os
 
 import pytest
@@ -14,14 +15,23 @@ W = "service:w"
 PROGRAMS = ("corosync", "ccsd", "fenced", "rgmanager", "lvsd")
 
 
+def sizes_of(node, program):
+    """Descriptors and KiB by pid. A daemon's child has the daemon's name until it runs its own program, and is left out."""
+    sizes = {}
+    for pid in node.pids_of(program):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            sizes[pid] = (lab_cluster.fds_of(pid), lab_cluster.pss_kib(pid))
+    return {pid: sizes[pid] for pid in node.pids_of(program) if pid in sizes}
+
+
 def measure(node):
     """What must not grow on a survivor: open descriptors and memory per daemon, files in /dev/shm."""
     found = {"shm files": len(os.listdir("/proc/%d/root/dev/shm" % node.pid()))}
     for program in PROGRAMS:
-        pids = node.pids_of(program)
-        found[program + " processes"] = len(pids)
-        found[program + " descriptors"] = sum(lab_cluster.fds_of(p) for p in pids)
-        found[program + " KiB"] = sum(lab_cluster.pss_kib(p) for p in pids)
+        sizes = sizes_of(node, program).values()
+        found[program + " processes"] = len(sizes)
+        found[program + " descriptors"] = sum(descriptors for descriptors, _ in sizes)
+        found[program + " KiB"] = sum(kib for _, kib in sizes)
     return found
 
 
@@ -55,5 +65,5 @@ def test_crash_and_return(capsys):
         after = measure(survivor)
         with capsys.disabled():
             print("\n%d cycles: %s" % (CYCLES, ", ".join("%s %d -> %d" % (k, before[k], after[k]) for k in before)))
-        assert all(before[p + " processes"] for p in PROGRAMS)
+        assert all(before[p + " processes"] and after[p + " processes"] for p in PROGRAMS)
         lab_witness.check_never_twice(lab, "w")

@@ -155,7 +155,8 @@ rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
 hawserlibexec_PROGRAMS += hawser-sessions
-hawser_sessions_SOURCES = rgmanager/daemon/rg_sessions_main.c rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c
+hawser_sessions_SOURCES = rgmanager/daemon/rg_sessions_main.c rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c \
+	rgmanager/daemon/rg_start_watch.h rgmanager/daemon/rg_start_watch.c
 hawser_sessions_CFLAGS = $(AM_CFLAGS)
 hawser_sessions_LDADD = libclubase.la
 dist_hawserlibexec_SCRIPTS += rgmanager/daemon/hawser-prefetch rgmanager/daemon/hawser-health

@@ -132,6 +132,8 @@ bool clu_res_forbids_instances(const struct clu_res *r);
 bool clu_res_is_node_local(const struct clu_res *r);
 /* Its agent can be promoted, and with these parameters also runs a complete server without that. */
 bool clu_res_runs_unpromoted(const struct clu_res *r);
+/* The start of this agent of resource-agents launches a server, and polls for it without end, also after its exit. */
+bool clu_res_start_polls(const char *agent_path);
 
 /* Does the document show that r needs base: its device is a volume of base, or one of its paths is on base's mount? */
 bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base);

@@ -161,6 +161,19 @@ bool clu_res_runs_unpromoted(const struct clu_res *r)
 	return false;
 }
 
+bool clu_res_start_polls(const char *agent_path)
+{
+	static const char folder[] = "/heartbeat/";
+	static const char *const agents[] = { "Squid", "apache", "asterisk", "corosync-qnetd", "dovecot", "jboss", "nagios", "named",
+		"nginx", "pgsql", "postfix", "pound", "redis", "rsyslog", "slapd", "syslog-ng", "tomcat", "varnish", "zabbixserver" };
+	const char *at = strstr(agent_path, folder);
+
+	for (size_t i = 0; at && i < sizeof(agents) / sizeof(agents[0]); i++)
+		if (!strcmp(agents[i], at + strlen(folder)))
+			return true;
+	return false;
+}
+
 const struct clu_res_type *clu_res_type(const char *element, const char *agent)
 {
 	const struct clu_res_type *type = agent && !strcmp(element, CLU_RES_OCF) ? find(ocf_agents, agent) : NULL;

@@ -261,13 +261,19 @@ static bool is_shipped(const char *path)
 	return !strncmp(path, libexec, strlen(libexec)) && path[strlen(libexec)] == '/';
 }
 
-/* Under systemd, an agent that may use su is called by way of hawser-sessions. Our own servers start without a session. */
-static void contain_sessions(struct rg_meta *m)
+/* Under systemd, su opens a session. Our own servers start without one. */
+static bool may_open_session(const struct rg_meta *m)
+{
+	return m->processes != RG_PROCESSES_SHARED && !(m->processes == RG_PROCESSES_SERVER && is_shipped(m->path)) &&
+	       access("/run/systemd/system", F_OK) == 0;
+}
+
+/* hawser-sessions follows the processes of a start. */
+static void follow_processes(struct rg_meta *m)
 {
 	struct clu_buf path = CLU_BUF_INIT;
 
-	if (m->setup || m->processes == RG_PROCESSES_SHARED || (m->processes == RG_PROCESSES_SERVER && is_shipped(m->path)) ||
-		access("/run/systemd/system", F_OK) < 0)
+	if (m->setup || !(may_open_session(m) || clu_res_start_polls(m->path)))
 		return;
 	clu_buf_printf(&path, "%s/hawser-sessions", clu_path(CLU_PATH_LIBEXEC));
 	if (!path.error && access(path.data, X_OK) == 0)
@@ -354,7 +360,7 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		e->meta->processes = processes_of(e->type);
 	if (e->meta) {
 		e->meta->of_site = choice->origin == RG_AGENT_SITE;
-		contain_sessions(e->meta);
+		follow_processes(e->meta);
 	}
 	e->retry_ms = retry_time(begun);
 	clu_buf_free(&xml);

@@ -7,6 +7,8 @@
  *
  * A placeholder process keeps each such session open. At the end of a user's last session, logind would remove that user's
  * shared memory and semaphores (RemoveIPC=), and /run/user/UID.
+ *
+ * As a subreaper it also sees when the server of a start has exited: rg_start_watch.h.
  */
 #include "config.h"
 
@@ -25,7 +27,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "clu_resource.h"
 #include "rg_cgroup.h"
+#include "rg_start_watch.h"
 
 #define POLL_MS 2
 #define EXEC_WAIT_MS 100 /* for a background job to run its program */
@@ -183,13 +187,16 @@ int main(int argc, char **argv)
 	static struct resource r;
 	sigset_t term, before;
 	pid_t agent, ended;
+	bool contained, watched;
 	int status = 0;
 
 	if (argc < 2) {
 		fputs("usage: hawser-sessions AGENT [ARGUMENT...]\n", stderr);
 		return 2;
 	}
-	if (!find_resource(&r))
+	contained = find_resource(&r);
+	watched = argc == 3 && !strcmp(argv[2], "start") && clu_res_start_polls(argv[1]);
+	if (!contained && !watched)
 		return run_agent(argv + 1);
 	/* rgmanager ends a start by a signal to the process group. What the agent has started by then is collected too. */
 	sigemptyset(&term);
@@ -200,10 +207,14 @@ int main(int argc, char **argv)
 		sigprocmask(SIG_SETMASK, &before, NULL);
 		return run_agent(argv + 1);
 	}
+	/* A start that was ended here has left no process. */
+	if (watched && !rg_start_watch(agent, argv[1]))
+		return EXIT_FAILURE;
 	do
 		ended = wait(&status);
 	while (ended != agent && (ended > 0 || errno == EINTR));
-	collect(&r);
+	if (contained)
+		collect(&r);
 	if (ended == agent && WIFSIGNALED(status)) {
 		(void)prctl(PR_SET_DUMPABLE, 0);
 		sigprocmask(SIG_SETMASK, &before, NULL);

@@ -143,9 +143,31 @@ bool unit_start_clients(const char *const *units)
 	return ok;
 }
 
+static bool is_fence_domain_settled(void)
+{
+	json_t *domain = json_loads(unit_output(UNIT_ASK_S, WORDS(HAWSER_SBIN_DIR "/fence_tool", "ls", "--json"), NULL), 0, NULL);
+	bool settled = is_set(domain, "joined") && is_set(domain, "quorate") && !json_array_size(json_object_get(domain, "victims"));
+
+	json_decref(domain);
+	return settled;
+}
+
+/*
+ * dlm_controld starts only when each other node is a member, or fenced. It cannot merge a lock space that a node has joined alone:
+ * recovery then hangs on all nodes. And since fenced does the startup fencing, a node of a pair would replay its peer's journal.
+ */
 bool unit_admit_dlm(void)
 {
-	if (!unit_is_active("cman.service") || unit_is_active("fenced.service"))
+	bool waited = false;
+
+	for (; unit_daemon_pid("fenced"); waited = true) {
+		if (is_fence_domain_settled())
+			return true;
+		if (!waited)
+			puts("dlm_controld waits for quorum, and until each missing node is back or fenced: see fence_tool ls");
+		unit_sleep(1000);
+	}
+	if (!waited && !unit_is_active("cman.service"))
 		return true;
 	puts("dlm_controld needs this node in the fence domain, and fenced does not run: systemctl start hawser.target");
 	return false;

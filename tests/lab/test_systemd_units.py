@@ -216,6 +216,20 @@ def test_a_stop_interrupts_a_start_that_waits_for_the_link(nodes):
     node.mend()
 
 
+def test_dlm_controld_waits_while_the_peer_is_neither_seen_nor_fenced(nodes):
+    n1, n2 = nodes
+    for node in nodes:
+        sh(node, "systemctl stop hawser.target")
+    sh(n1, "systemctl --no-block start hawser.target")
+    wait_for(lambda: "dlm_controld waits for quorum" in sh(n1, "journalctl -u dlm -n 1"), "the start of dlm.service", 60)
+    assert states(n1, "dlm") == {"activating"}
+    sh(n1, "systemctl stop hawser.target")
+    settle(n1)
+    assert not pids(n1)
+    sh(n1, "systemctl --no-block start hawser.target")
+    sh(n2, "systemctl start hawser.target")
+
+
 @RELEASE
 def test_lvmlockd_follows_a_node_that_uses_the_kernel(nodes):
     n1, n2 = nodes

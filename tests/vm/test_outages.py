@@ -10,8 +10,9 @@ from hawservm.vm_site import Site
 pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                                 reason="release tier: HAWSER_VM_ROUNDS=1 (minutes)")
 
-# As the guide has it: fenced does the startup fencing.
-DLM = vm_light.KERNEL_DLM.split("until", maxsplit=1)[0].replace("fence_all", "enable_startup_fencing=0\nfence_all")
+# As the guide has it: fenced does the startup fencing. The first command is the ExecStartPre of dlm.service.
+DLM = ("%s/../libexec/hawser/hawser-unit-start dlm || exit 2" % vm_light.SBIN
+       + vm_light.KERNEL_DLM.split("until", maxsplit=1)[0].replace("fence_all", "enable_startup_fencing=0\nfence_all"))
 # A record is acknowledged on the host when it is on the disk. All nodes append to one file.
 # They lock it, since GFS2 lets simultaneous appends of two nodes overwrite each other, also without a fault.
 WRITE = DLM + """

@@ -8,9 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_capture.h"
 #include "lvs_core.h"
 #include "lvs_parse.h"
 #include "preflight_path.h"
+
+#define LOOKUP_S 1 /* a planned start waits for the answers */
 
 struct router {
 	struct router *next;
@@ -68,6 +71,22 @@ int preflight_add_earlier_address(const char *arguments)
 	return 0;
 }
 
+/* As lvsd does. A name without an address floats nowhere. A silent name server is asked only once. */
+static void look_up(struct lvs_float *f)
+{
+	static bool silent;
+	const char *const argv[] = { "/usr/bin/getent", "ahostsv4", f->host, NULL };
+	struct clu_buf out = CLU_BUF_INIT;
+	int r = *f->host && !silent ? clu_capture(argv, LOOKUP_S, &out, NULL) : -ENOENT;
+
+	silent |= r == -ETIMEDOUT;
+	if (r == 0 && out.len) {
+		out.data[strcspn(out.data, " \t\n")] = '\0';
+		(void)lvs_addr_parse(out.data, &f->addr);
+	}
+	clu_buf_free(&out);
+}
+
 /* Only a question reads the file, so that rgmanager learns of one that hangs. */
 static const struct lvs_conf *conf_of(struct router *r)
 {
@@ -75,28 +94,17 @@ static const struct lvs_conf *conf_of(struct router *r)
 	const char *text = r->source[1];
 	char path[PATH_MAX];
 
-	if (!r->is_read && text && *text)
+	if (r->is_read)
+		return r->conf;
+	if (text && *text)
 		(void)lvs_conf_parse("config", text, strlen(text), true, &r->conf, &ignored, &ignored);
-	else if (!r->is_read && preflight_file(r->source[0], path) == CLU_A_PRESENT)
+	else if (preflight_file(r->source[0], path) == CLU_A_PRESENT)
 		(void)lvs_conf_load(path, false, &r->conf, &ignored, &ignored);
+	for (unsigned i = 0; r->conf && i < r->conf->n_virtuals; i++)
+		look_up(&r->conf->virtuals[i].vip);
 	r->is_read = true;
 	clu_buf_free(&ignored);
 	return r->conf;
-}
-
-static const char *next_name(const char *list)
-{
-	list += strcspn(list, ",");
-	return *list ? list + 1 : NULL;
-}
-
-static bool have_common_name(const char *list, const char *other_list)
-{
-	for (const char *a = list; a; a = next_name(a))
-		for (const char *b = other_list; b; b = next_name(b))
-			if (strcspn(a, ",") == strcspn(b, ",") && !strncmp(a, b, strcspn(a, ",")))
-				return true;
-	return false;
 }
 
 static bool collides(struct router *r, const char *address, const char *services)
@@ -105,7 +113,7 @@ static bool collides(struct router *r, const char *address, const char *services
 	struct lvs_addr wanted;
 
 	snprintf(text, sizeof(text), "%.*s", (int)strcspn(address, "/"), address);
-	return lvs_addr_parse(text, &wanted) == 0 && !have_common_name(r->services, services) && conf_of(r) &&
+	return lvs_addr_parse(text, &wanted) == 0 && !clu_preflight_share_name(r->services, services) && conf_of(r) &&
 	       lvs_conf_floats(r->conf, &wanted);
 }
 

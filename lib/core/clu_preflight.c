@@ -176,3 +176,18 @@ char **clu_preflight_unquote(char *argument)
 	}
 	return words;
 }
+
+static const char *next_name(const char *list)
+{
+	list += strcspn(list, ",");
+	return *list ? list + 1 : NULL;
+}
+
+bool clu_preflight_share_name(const char *list, const char *other_list)
+{
+	for (const char *a = list; a; a = next_name(a))
+		for (const char *b = other_list; b; b = next_name(b))
+			if (strcspn(a, ",") == strcspn(b, ",") && !strncmp(a, b, strcspn(a, ",")))
+				return true;
+	return false;
+}

@@ -107,6 +107,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 void clu_preflight_quote(const char *const *words, struct clu_buf *ret);
 /* Appends a router's file and its inline configuration as one such argument, and ends the line. Each may be NULL. */
 void clu_preflight_end_router(const char *file, const char *config, struct clu_buf *ret);
+bool clu_preflight_share_name(const char *list, const char *other_list); /* of two with= lists */
 /* The reverse of clu_preflight_quote(), in place. The list ends with NULL, and the caller frees it. NULL: out of memory. */
 char **clu_preflight_unquote(char *argument);
 

@@ -56,10 +56,12 @@ def test_a_service_does_not_get_the_address_of_a_router(cluster):
     assert "service:s: start begins" not in standby.log("rgmanager.log")
 
 
-def test_a_router_does_not_get_the_address_of_a_service(cluster):
+@pytest.mark.parametrize("spelling", [OTHER, "shop.example"])
+def test_a_router_does_not_get_the_address_of_a_service(cluster, spelling):
     n1 = cluster.lab.nodes[0]
     assert put(n1, OTHER).code == 0
     for node in cluster.lab.nodes:
-        node.write(LVS_CF, ROUTER + VIRTUAL % ("more", OTHER, 2))
+        sh(node, "echo %s shop.example >>/etc/hosts" % OTHER)
+        node.write(LVS_CF, ROUTER + VIRTUAL % ("more", spelling, 2))
     assert "also has the address %s of s" % OTHER in said(n1, "clustat", "--survival")
     sh(n1, "clusvcadm -R s")

@@ -112,6 +112,7 @@ void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struc
 	one.kind = o->kind;
 	one.ability = o->ability;
 	one.shortfall = o->shortfall;
+	one.resource = o->resource;
 	one.why = (char *)o->why;
 	clu_pb_add(ret, CLU_PB_FIELD(rg_obstacles, list), &one.base, NULL);
 }
@@ -133,7 +134,7 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgObstacle *e = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
-		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, "" };
+		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource, "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
 		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && rg_obstacle_set(s, &o) < 0)

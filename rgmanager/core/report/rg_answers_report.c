@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "rg_report_priv.h"
 
 #define MAX_HINDRANCES 256u /* bounds message and snapshot; what is active is always sent */
@@ -72,7 +73,7 @@ static bool was_found_before(const struct rg *rg, const struct rg_svc *s, const 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_obstacle *o = rg_obstacle_at(rg->cluster.svcs[i], rg->self, RG_ACTIVE_THERE);
 
-		if (o && (rg->cluster.svcs[i] == s || !strcmp(o->why, now->why)))
+		if (o && (rg->cluster.svcs[i] == s || o->resource == now->resource))
 			return true;
 	}
 	return false;
@@ -86,6 +87,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 
 	if (q->answer == CLU_A_ACTIVE) {
 		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
+		ret->resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0;
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
 		return q->res_id && (!rg_is_own_work(rg, q) || was_found_before(rg, s, ret));

@@ -29,6 +29,7 @@ struct rg_obstacle {
 	enum rg_obstacle_kind kind;
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
+	uint64_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none */
 	char why[RG_WHY_MAX];
 };
 

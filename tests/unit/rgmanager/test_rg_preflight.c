@@ -546,6 +546,20 @@ static void after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers(vo
 	w_free(w);
 }
 
+static void a_chain_of_with_is_followed_to_its_end(void **state)
+{
+	struct world *w = checked(HEAD("1") "<service name='lvs' with='service:a,service:b'><lvs name='r'/></service>"
+					    "<service name='a' with='service:b'/><service name='b' with='service:c'/>"
+					    "<service name='c' with='service:d'/><service name='d' with='service:e'/>"
+					    "<service name='e' with='service:f'/><service name='f' with='service:g'/>"
+					    "<service name='g'/>" TAIL,
+		NULL);
+
+	assert_non_null(strstr(w->preflight[2].input,
+		"R\twith=service:lvs,service:a,service:b,service:c,service:d,service:e,service:f,service:g\t"));
+	w_free(w);
+}
+
 static void an_address_of_a_router_starts_in_no_other_service(void **state)
 {
 	const char *conf = HEAD("1") "<service name='lvs'><lvs name='r'/></service>"
@@ -767,6 +781,7 @@ int main(void)
 		cmocka_unit_test(a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place),
 		cmocka_unit_test(a_member_outside_of_the_domain_keeps_its_volume),
 		cmocka_unit_test(after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers),
+		cmocka_unit_test(a_chain_of_with_is_followed_to_its_end),
 		cmocka_unit_test(an_address_of_a_router_starts_in_no_other_service),
 		cmocka_unit_test(a_new_service_with_the_address_of_a_router_is_not_stopped_beside_it),
 		cmocka_unit_test(the_detail_of_an_answer_is_no_answer),

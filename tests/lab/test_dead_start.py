@@ -37,7 +37,7 @@ def test_start_fails_when_the_server_has_exited(cluster, name):
     try:
         done = node.run("clusvcadm", "-e", name, timeout=100)
         assert done.code != 0
-        assert "its server has exited during the start" in done.out + done.err + sh(node, "clustat --why " + name + " || :")
+        assert "its server has exited during the start" in " ".join(node.run("clusvcadm", "--why", name).out.split())
     finally:
         sh(node, "sed -i /no_such_setting/d %s" % lab_postgres.CONFIG)
     sh(node, "clusvcadm -d " + name)
@@ -46,7 +46,7 @@ def test_start_fails_when_the_server_has_exited(cluster, name):
 def test_a_server_that_lives_may_take_its_time(cluster):
     node = cluster.lab.nodes[0]
     sh(node, "clusvcadm -e db >/dev/null 2>&1 &")
-    wait_for(lambda: node.run("cat", "/var/db.log").out.count('"ready" does not exist') >= 8, "eight polls of the agent")
+    wait_for(lambda: node.run("cat", "/var/db.log").out.count('"ready" does not exist') >= 8, "eight polls", 90)
     sh(node, "runuser -u postgres -- psql -c 'CREATE TABLE ready ()'")
     cluster.wait_service("service:db", owner="n1")
     assert sh(node, "grep -c 'ready to accept connections' /var/db.log").strip() == "1"

@@ -16,7 +16,7 @@ PROGRAMS = ("corosync", "ccsd", "fenced", "rgmanager", "lvsd")
 
 
 def sizes_of(node, program):
-    """Descriptors and KiB by pid. A daemon's child has the daemon's name until it runs its own program, and is left out."""
+    """Descriptors and KiB by pid. A daemon's child has the daemon's name until its exec, and is left out."""
     sizes = {}
     for pid in node.pids_of(program):
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):

@@ -216,20 +216,6 @@ def test_a_stop_interrupts_a_start_that_waits_for_the_link(nodes):
     node.mend()
 
 
-def test_dlm_controld_waits_while_the_peer_is_neither_seen_nor_fenced(nodes):
-    n1, n2 = nodes
-    for node in nodes:
-        sh(node, "systemctl stop hawser.target")
-    sh(n1, "systemctl --no-block start hawser.target")
-    wait_for(lambda: "dlm_controld waits for quorum" in sh(n1, "journalctl -u dlm -n 1"), "the start of dlm.service", 60)
-    assert states(n1, "dlm") == {"activating"}
-    sh(n1, "systemctl stop hawser.target")
-    settle(n1)
-    assert not pids(n1)
-    sh(n1, "systemctl --no-block start hawser.target")
-    sh(n2, "systemctl start hawser.target")
-
-
 @RELEASE
 def test_lvmlockd_follows_a_node_that_uses_the_kernel(nodes):
     n1, n2 = nodes
@@ -288,3 +274,27 @@ def test_a_machine_with_plain_corosync_is_left_alone():
         # What the removal of the package does.
         sh(node, "systemctl stop hawser.target; systemctl stop cman fenced dlmd rgmanager hawser-stop")
         assert sh(node, "systemctl show -P MainPID " + units) == before
+
+
+def test_dlm_controld_waits_while_the_peer_is_neither_seen_nor_fenced():
+    conf = lab_conf.cluster_conf(2, rm="", cman='<cman two_node="1" expected_votes="1"/>', token=10000,
+                                 post_join_delay=300)
+    cluster = lab_cluster.make(2, conf, systemd=True)
+    with cluster.lab:
+        n1, n2 = cluster.lab.nodes
+        for node in n1, n2:
+            prepare(node, "/nowhere")
+            node.write("/etc/default/hawser", "CMAN_PEER_TIMEOUT=1\n")
+            for unit in "lvmlockd.service", "lvmlocks.service":
+                os.unlink(node.path(lab_systemd.LOCAL_UNITS + "/multi-user.target.wants/" + unit))
+        n1.boot()
+        wait_for(lambda: "dlm_controld waits for quorum" in n1.run("journalctl", "-u", "dlm").out, "the wait", 90)
+        assert states(n1, "dlm") == {"activating"}
+        sh(n1, "systemctl stop hawser.target")
+        settle(n1)
+        assert not pids(n1)
+        sh(n1, "systemctl --no-block start hawser.target")
+        n2.boot()
+        for node in n1, n2:
+            wait_for(lambda node=node: states(node, "dlm rgmanager") == {"active"}, "the start of " + node.name, 90)
+            assert not node.bmc.offs()

@@ -69,8 +69,13 @@ def dies(admin: Admin, role: str) -> None:
     running = [workload for workload in admin.site.workloads if life_commands.runs_on(admin, workload)]
     died, wait = lose(admin, node), admin.site.watchdog_wait
 
+    def fence_agent_has_ended() -> bool:
+        """It runs on after the power has gone, to verify that and to switch the node on."""
+        domains = (admin.ask_json(other, "fence_tool", "ls") for other in admin.running()[:1])
+        return not any(victim["state"] == "fencing" for domain in domains if domain for victim in domain["victims"])
+
     def has_recovered() -> bool:
-        return (bool(node.bmc.offs(died) or wait and time.time() > died + wait + 14)
+        return (bool(node.bmc.offs(died) or wait and time.time() > died + wait + 14) and fence_agent_has_ended()
                 and all(life_commands.runs_on(admin, workload) for workload in running) and admin.is_at_rest(2))
 
     admin.quiet = within(55 + wait, has_recovered) and was_quiet and len(admin.faults) == faults

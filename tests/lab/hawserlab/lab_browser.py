@@ -26,6 +26,14 @@ return [...(document.querySelector("dialog[open]") || document).querySelectorAll
   .find((e) => [e, e.querySelector("b")].some((part) => part?.textContent.trim() === label) &&
     !e.hasAttribute("aria-disabled"));
 """
+# A late answer can move a control between the aim and the click. A redraw may replace it with an equal one.
+WATCH_CLICK = """
+const [control] = arguments, text = control.textContent;
+window.clickMissed = true;
+window.addEventListener("click", ({ target }) => {
+  window.clickMissed = !control.contains(target) && target.closest("a, button, label")?.textContent !== text;
+}, { capture: true, once: true });
+"""
 
 
 class Browser:
@@ -65,9 +73,11 @@ class Browser:
         """Click the link, button or choice with this text, as soon as it is there and enabled."""
         def attempt() -> bool:
             control = self.script(FIND_CONTROL, label, within)
-            if control:
-                control.click()
-            return bool(control)
+            if not control:
+                return False
+            self.script(WATCH_CLICK, control)
+            control.click()
+            return not self.script("return window.clickMissed")
         self.until("a control %r" % label, attempt)
 
     def fill(self, selector: str, text: str) -> None:

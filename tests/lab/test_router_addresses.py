@@ -33,8 +33,8 @@ def pair_with_a_router():
         yield cluster
 
 
-def put(node, address):
-    node.write("/var/s.xml", '<service name="s"><ip address="%s" sleeptime="0"/></service>' % address)
+def put(node, address, more=""):
+    node.write("/var/s.xml", '<service name="s" %s><ip address="%s" sleeptime="0"/></service>' % (more, address))
     return node.run("ccs_tool", "put", "--wait", "/var/s.xml", timeout=120)
 
 
@@ -65,3 +65,16 @@ def test_a_router_does_not_get_the_address_of_a_service(cluster, spelling):
         node.write(LVS_CF, ROUTER + VIRTUAL % ("more", spelling, 2))
     assert "also has the address %s of s" % OTHER in said(n1, "clustat", "--survival")
     sh(n1, "clusvcadm -R s")
+
+
+def test_a_reload_does_not_take_the_address_of_a_service_on_its_node(cluster):
+    router = cluster.lab.node(cluster.wait_service().owner)
+    assert put(router, OTHER, 'with="lvs" with_mode="soft"').code == 0
+    cluster.wait_service("service:s", owner=router.name)
+    for node in cluster.lab.nodes:
+        node.write(LVS_CF, ROUTER + VIRTUAL % ("more", OTHER, 2))
+    refused = router.run("lvsd", "--name=lvs", "--reload")
+    assert refused.code == 1 and OTHER + " belongs to service:s" in refused.err
+
+    assert put(router, OTHER, 'with="lvs"').code == 0
+    sh(router, "lvsd --name=lvs --reload")

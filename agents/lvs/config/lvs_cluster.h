@@ -12,7 +12,10 @@
 int lvs_cluster_load(const char *name, const char *default_file, struct lvs_conf **ret, struct clu_buf *errs,
 	struct clu_buf *warns);
 
-/* Appends the name of the service that has this resource, such as "service:web". False: none has it. */
-struct clu_conf;
+/*
+ * Appends the name of a service that has this address, and that can run on another node than the router NAME does.
+ * 1; 0: there is none; negative errno with errs.
+ */
+int lvs_cluster_other_owner(const char *name, const struct lvs_addr *address, struct clu_buf *ret, struct clu_buf *errs);
 
 #endif

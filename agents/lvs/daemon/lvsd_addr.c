@@ -166,6 +166,18 @@ static bool is_machines_own(struct lvsd_addrs *a, const struct hwip_addr *h, con
 	return hwip_rank_of(a->hwip, h, link->ifindex) == HWIP_PRIMARY;
 }
 
+bool lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f)
+{
+	struct hwip_addr h = to_hwip(f);
+	struct hwip_link link;
+
+	for (unsigned i = 0; i < a->n; i++)
+		if (hwip_addr_equal(&a->held[i].kept.addr, &h))
+			return false;
+	return hwip_link_get(a->hwip, f->dev, 0, &link, NULL, 0) == 0 &&
+	       hwip_place_of(a->hwip, &h, link.ifindex, NULL, 0) >= HWIP_ON_OTHER_DEVICE;
+}
+
 static void *probe_main(void *arg)
 {
 	struct probe *p = arg;

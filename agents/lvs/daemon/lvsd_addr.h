@@ -22,6 +22,9 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address;
  */
 unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_FLOATS]);
 
+/* The address is on this machine, and is not ours. */
+bool lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f);
+
 /*
  * Begins to ask the neighbours whether one of the addresses that are not ours yet is in use (threads).
  * Devices must exist and have a carrier; those of our addresses only at a start. 0 or negative errno.

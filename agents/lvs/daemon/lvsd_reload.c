@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "clu_hash.h"
+#include "clu_running.h"
 #include "lvs_clock.h"
+#include "lvs_cluster.h"
 #include "lvs_parse.h"
 #include "lvs_sysctl.h"
 
@@ -114,12 +116,35 @@ static void keep_verdict(struct lvsd *l, int r, const struct clu_buf *why)
 	l->reload_error = r < 0 ? strdup(why->len ? clu_buf_text(why) : strerror(-r)) : NULL;
 }
 
+/* No probe finds a service on this node. Its move would take the address away, and the router could then start nowhere. */
+static int refuse_addresses_of_services(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *why)
+{
+	struct lvs_float floats[LVSD_MAX_FLOATS];
+	unsigned n = clu_running("rgmanager") ? lvsd_floats(conf, floats) : 0;
+	struct clu_buf service = CLU_BUF_INIT;
+	char text[LVS_ADDR_TEXT];
+	int r = 0;
+
+	for (unsigned i = 0; i < n && r == 0; i++) {
+		if (!lvsd_addrs_is_foreign(l->addrs, &floats[i]))
+			continue;
+		r = lvs_cluster_other_owner(l->opts->name, &floats[i].addr, &service, why);
+		if (r > 0)
+			clu_buf_printf(why, "%s belongs to %s, which can move without the router; choose another address, or"
+				" disable that service first\n", lvs_addr_text(&floats[i].addr, text), clu_buf_text(&service));
+	}
+	clu_buf_free(&service);
+	return r > 0 ? -EADDRINUSE : r;
+}
+
 static int admit_whole(struct lvsd *l, const char *file, struct lvs_conf *conf, struct clu_buf *why)
 {
 	int r;
 
 	lvs_names_fill(lvsd_lookup_names(l->lookup), conf);
-	r = lvsd_admit(l, file, conf, why);
+	r = refuse_addresses_of_services(l, conf, why);
+	if (r >= 0)
+		r = lvsd_admit(l, file, conf, why);
 	return r < 0 ? r : lvsd_addrs_probe_end(l->addrs, conf, why);
 }
 

@@ -54,6 +54,11 @@ json_t *status_daemons(void)
 	return all;
 }
 
+json_t *status_start_waits(void)
+{
+	return json_boolean(clu_running(CLU_START_WAITS));
+}
+
 static void look_at_links(void *ret)
 {
 	struct cman_knet_link links[CMAN_MAX_LINKS];

@@ -10,6 +10,7 @@
 
 /* Each returns a new reference. A daemon that the caller may not ask is left out; pulse is there once it has run. */
 json_t *status_daemons(void);
+json_t *status_start_waits(void); /* see CLU_START_WAITS */
 int status_links(json_t **ret); /* 0, or an error of cman_call() */
 json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */

@@ -20,6 +20,15 @@ static void daemon_down(struct problems *p, const char *node, const char *daemon
 	clu_finding_action(f, CLU_DO_READ_LOG, node);
 }
 
+static void start_waits(struct problems *p, const char *node)
+{
+	json_t *f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", node, "daemon", "rgmanager"),
+		"rgmanager does not run on %s", node);
+
+	problem_cause(f, CLU_START_WAITS_WHY);
+	problem_remedy(f, "fence_tool ls on %s shows what is missing; the start then goes on by itself", node);
+}
+
 static void outdated_console(struct problems *p, const char *node, const json_t *files)
 {
 	const json_t *file;
@@ -56,7 +65,9 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 	const json_t *daemons = GET(view, "daemons"), *space;
 
 	for (const char *const *name = ABOUT("ccsd", "cmand", "fenced", "rgmanager"); *name; name++)
-		if (text_is(daemons, *name, "down") || text_is(daemons, *name, "silent"))
+		if (text_is(daemons, *name, "down") && !strcmp(*name, "rgmanager") && is_set(view, "start_waits"))
+			start_waits(p, node);
+		else if (text_is(daemons, *name, "down") || text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, text_is(daemons, *name, "silent"));
 	for (const char *const *name = ABOUT("dlmd", "gnbd_serv", "qdiskd"); *name; name++)
 		if (text_is(daemons, *name, "silent"))

@@ -3,11 +3,14 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <signal.h>
+#include <sys/file.h>
 
 #include "admin_json.h"
 #include "clu_path.h"
+#include "clu_running.h"
 #include "unit_steps.h"
 
 #define KERNEL_TOOL "/usr/sbin/dlm_tool"
@@ -143,6 +146,17 @@ bool unit_start_clients(const char *const *units)
 	return ok;
 }
 
+/* Tells the tools why rgmanager does not run yet, until this process ends. */
+static void announce_wait(void)
+{
+	const char *path = unit_run_path(CLU_START_WAITS ".pid");
+	const int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
+
+	puts(CLU_START_WAITS_WHY ": see fence_tool ls");
+	if (fd < 0 || flock(fd, LOCK_EX) < 0)
+		printf("%s cannot be locked, so the tools do not know of this wait: %s\n", path, strerror(errno));
+}
+
 static bool is_fence_domain_settled(void)
 {
 	json_t *domain = json_loads(unit_output(UNIT_ASK_S, WORDS(HAWSER_SBIN_DIR "/fence_tool", "ls", "--json"), NULL), 0, NULL);
@@ -164,7 +178,7 @@ bool unit_admit_dlm(void)
 		if (is_fence_domain_settled())
 			return true;
 		if (!waited)
-			puts("dlm_controld waits for quorum, and until each missing node is back or fenced: see fence_tool ls");
+			announce_wait();
 		unit_sleep(1000);
 	}
 	if (!waited && !unit_is_active("cman.service"))
@@ -179,6 +193,8 @@ static bool await_other_nodes(void)
 	if (!strcmp(unit_output(UNIT_ASK_S, WORDS("lvmconfig", "--typeconfig", "full", "global/use_lvmlockd"), NULL),
 		    "use_lvmlockd=0"))
 		return true;
+	if (!is_fence_domain_settled())
+		announce_wait();
 	while (!unit_run(UNIT_OWN_LIMIT, WORDS("dlm_tool", "joinleave", "hawser_start"))) {
 		if (!unit_is_active("dlmd.service"))
 			return false;

@@ -68,6 +68,7 @@ static struct part {
 		.counts_time = has_any },
 	{ "disks", CONSOLE_CLUSTER, .daemon = "cmand", .uses_look = true, .counts_time = has_exports },
 	{ "alerts", CONSOLE_CLUSTER, .daemon = "ccsd" },
+	{ "start_waits", CONSOLE_CLUSTER, .daemon = "fenced", .also = { "dlmd", "rgmanager" } },
 	{ "unsent", CONSOLE_CLUSTER, .daemon = "ccsd", .counts_time = has_any },
 };
 

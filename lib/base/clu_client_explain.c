@@ -6,6 +6,7 @@
 
 #include "clu_client.h"
 #include "clu_ipc.h"
+#include "clu_running.h"
 
 /* Not the daemon's own command: systemd would not stop that process in order at a shutdown. */
 static const char *unit_that_starts(const char *daemon)
@@ -17,6 +18,10 @@ void clu_client_explain(const char *daemon, int error, struct clu_buf *ret)
 {
 	switch (-error) {
 	case ECONNREFUSED:
+		if ((!strcmp(daemon, "rgmanager") || !strcmp(daemon, "dlmd")) && clu_running(CLU_START_WAITS)) {
+			clu_buf_printf(ret, "%s: not running on this node yet (" CLU_START_WAITS_WHY "); see fence_tool ls", daemon);
+			break;
+		}
 		clu_buf_printf(ret, "%s: not running on this node (nobody listens on its socket); start it as "
 			"root: systemctl start %s", daemon, unit_that_starts(daemon));
 		break;

@@ -138,9 +138,9 @@ struct rg_local {
 	struct rg_obstacle *tracked; /* rg_set_tracked(); NULL: none */
 	struct clu_buf refusal; /* why a resource does not accept `next` */
 	struct clu_buf agent_words; /* the last line of op.agent_end */
-	struct {
+	struct rg_slow {
 		uint32_t nodeid, ran_ms, limit_ms;
-		uint64_t heard_ms;
+		uint64_t heard_ms, txn;
 		bool in_place; /* the agent restarts a resource, and the service stays "started" */
 		char what[112];
 	} slow; /* as its node said; rg_slow.c */

@@ -48,11 +48,8 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 
 		if (!s)
 			continue;
-		s->local->slow.nodeid = from;
-		s->local->slow.heard_ms = rg->now_ms;
-		s->local->slow.ran_ms = w->ran_ms;
-		s->local->slow.limit_ms = w->limit_ms;
-		s->local->slow.in_place = s->state == RG_STARTED && resource_is_down(w->action);
+		s->local->slow = (struct rg_slow){ .nodeid = from, .txn = s->txn, .heard_ms = rg->now_ms, .ran_ms = w->ran_ms,
+			.limit_ms = w->limit_ms, .in_place = s->state == RG_STARTED && resource_is_down(w->action) };
 		snprintf(s->local->slow.what, sizeof(s->local->slow.what), "the %.20s of %.80s", w->action, w->agent);
 	}
 }
@@ -63,7 +60,7 @@ bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *r
 	bool waits = s->state == RG_STARTING || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
 		     (s->state == RG_STARTED && s->local->slow.in_place);
 
-	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || since > OUTDATED_MS || !waits)
+	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || s->local->slow.txn != s->txn || since > OUTDATED_MS || !waits)
 		return false;
 	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
 		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);

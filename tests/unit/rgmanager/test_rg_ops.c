@@ -258,6 +258,24 @@ static void a_stop_that_hangs_is_named_everywhere(void **state)
 	w_free(w);
 }
 
+static void a_slow_start_that_has_ended_does_not_explain_a_stop(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\" autostart=\"0\""));
+
+	w_boot_all(w, 3);
+	w->hold_children = true;
+	(void)w_op(w, 2, "enable", WEB, 0);
+	w_time(w, 12000);
+	assert_non_null(strstr(w_told(w, 2, WEB)->wait, "the start of "));
+	w->hold_children = false;
+	w_end_children(w);
+	w_run(w);
+	w->hold_children = true;
+	(void)w_op(w, 2, "disable", WEB, 0);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "");
+	w_free(w);
+}
+
 /* The service stays "started" while an update restarts one of its resources. */
 static void a_slow_restart_in_place_is_named_everywhere(void **state)
 {
@@ -606,6 +624,7 @@ int main(void)
 		cmocka_unit_test(disable_ends_a_request_that_waits),
 		cmocka_unit_test(frozen_is_left_alone),
 		cmocka_unit_test(a_stop_that_hangs_is_named_everywhere),
+		cmocka_unit_test(a_slow_start_that_has_ended_does_not_explain_a_stop),
 		cmocka_unit_test(a_slow_restart_in_place_is_named_everywhere),
 		cmocka_unit_test(a_started_service_waits_for_no_past_start_and_no_check),
 		cmocka_unit_test(disable_ends_a_start_that_hangs),

@@ -105,6 +105,6 @@ bool rg_start_watch(pid_t agent, const char *path)
 	(void)kill(agent, SIGKILL);
 	(void)waitpid(agent, NULL, 0);
 	rg_process_descendants(getpid(), kill_process, NULL);
-	fputs("ocf-exit-reason:its server has exited during the start; the server's own log says why\n", stderr);
+	fputs("ocf-exit-reason:its server has exited during the start; check the server's configuration and log\n", stderr);
 	return false;
 }

@@ -25,7 +25,7 @@ def one_node():
         cluster.start()
         node = cluster.lab.nodes[0]
         lab_postgres.create(node)
-        node.write("/etc/web.conf", "PidFile /run/web.pid\nListen 80\nNoSuchDirective\n")
+        node.write("/etc/web.conf", "PidFile /run/web.pid\nListen 80\n")
         cluster.wait_service("service:web", state="disabled")
         yield cluster
 
@@ -37,7 +37,9 @@ def test_start_fails_when_the_server_has_exited(cluster, name):
     try:
         done = node.run("clusvcadm", "-e", name, timeout=100)
         assert done.code != 0
-        assert "its server has exited during the start" in " ".join(node.run("clusvcadm", "--why", name).out.split())
+        why = " ".join(node.run("clusvcadm", "--why", name).out.split())
+        assert "its server has exited during the start" in why
+        assert name != "web" or "No MPM loaded" in why
     finally:
         sh(node, "sed -i /no_such_setting/d %s" % lab_postgres.CONFIG)
     sh(node, "clusvcadm -d " + name)

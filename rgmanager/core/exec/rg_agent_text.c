@@ -82,8 +82,12 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 {
 	const char *line = rg_agent_reason(e->tail ? e->tail : "");
 	const char *start = e->tail ? error_start(e->tail, line) : line;
+	const char *cause = e->tail ? strstr(e->tail, "ERROR: ") : NULL, *end = line;
 	struct clu_buf b = CLU_BUF_INIT;
 
+	/* An agent of resource-agents marks an error so. It may then log many lines while it waits. */
+	if (cause && cause < start && memchr(cause, '\n', (size_t)(start - cause)))
+		end = (start = cause) + 1;
 	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
 	if (e->start_error)
 		clu_buf_printf(&b, "could not run %s: %s", st->inst->meta->path, strerror(-e->start_error));
@@ -93,7 +97,7 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
 	else
 		clu_buf_printf(&b, "returned %d", e->exit_code);
-	for (const char *own = start; own < line; own = strchr(own, '\n') + 1) {
+	for (const char *own = start; own < end; own = strchr(own, '\n') + 1) {
 		clu_buf_str(&b, own == start ? ": \"" : " / ");
 		append_output(&b, st->inst, own);
 	}

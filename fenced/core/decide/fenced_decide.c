@@ -178,6 +178,17 @@ static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 		wait_for_turn(r, v->at_ms - start_ms, v);
 }
 
+/* A victim fences nobody. So the turns end when the peer is back, and the last "off" from its side has had one turn to act. */
+static void decide_split_or_merge(const struct fdom_facts *f, struct fdom_verdict *v)
+{
+	struct fdom_verdict merged = *v;
+
+	decide_split(f, v);
+	wait_until(&merged, f->peer.back_ms ? f->peer.back_ms + turn_ms(&f->race) : CLU_NEVER, FDOM_WAIT_TURN);
+	if (merged.at_ms < v->at_ms)
+		*v = merged;
+}
+
 /* A booting node's cluster.conf and evidence may be old, and the device that says "off" may be the peer's no more. */
 static bool is_off_at_boot(const struct fdom_facts *f)
 {
@@ -239,7 +250,7 @@ struct fdom_verdict fdom_decide(const struct fdom_facts *f)
 		wait_until(&v, f->outage_until_ms, FDOM_WAIT_OUTAGE);
 	wait_until(&v, f->hung_until_ms, FDOM_WAIT_HUNG);
 	if (f->race.kind == FDOM_RACE_SPLIT)
-		decide_split(f, &v);
+		decide_split_or_merge(f, &v);
 	else if (f->race.kind == FDOM_RACE_BOOT)
 		decide_boot(f, &v);
 	v.wait = obstacle(f, v.wait);

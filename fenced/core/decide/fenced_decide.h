@@ -61,6 +61,7 @@ struct fdom_peer_signs {
 	bool may_miss_us; /* it may take this node for deserted */
 	bool fences; /* it has said that it is fencing this node */
 	uint64_t inquired_ms; /* its device first answered while the token was away; 0: it has not */
+	uint64_t back_ms; /* since then it is back, knows that it is a victim, and runs no fence agent; 0: it is not */
 	enum fdom_addresses {
 		FDOM_ADDRESSES_UNKNOWN,
 		FDOM_ADDRESSES_ANSWER,

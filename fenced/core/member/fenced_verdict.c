@@ -83,6 +83,7 @@ struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n
 		f.peer.deserted = is_deserted(d, n);
 		f.peer.may_miss_us = fdom_pair_shares_turn(d, n) && !n->present;
 		f.peer.fences = fdom_contact(n)->fences_ms > d->local.channel.overdue.token_at_ms;
+		f.peer.back_ms = n->present && !n->yields && n->v.report == FDOM_REPORT_BUSY ? n->local->here_ms : 0;
 		f.peer.inquired_ms = device_has_answered(d, n) ? fdom_contact(n)->on_ms : 0;
 	}
 	return fdom_decide(&f);

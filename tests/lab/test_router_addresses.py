@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A router's lvs.cf and a service name one address. The one that had it first goes on, and the tools name the other."""
+import re
+
 import pytest
 from hawserlab import lab_cluster, lab_conf, wait_for
 from hawserlab.lab_agents import sh
@@ -78,3 +80,18 @@ def test_a_reload_does_not_take_the_address_of_a_service_on_its_node(cluster):
 
     assert put(router, OTHER, 'with="lvs"').code == 0
     sh(router, "lvsd --name=lvs --reload")
+
+
+@pytest.mark.parametrize("beside", [True, False])
+def test_a_router_serves_on_when_an_update_gives_it_the_address_of_a_service(cluster, beside):
+    router = cluster.lab.node(cluster.wait_service().owner)
+    holder = next(node for node in cluster.lab.nodes if (node is router) == beside)
+    assert put(router, OTHER).code == 0
+    if cluster.wait_service("service:s").owner != holder.name:
+        sh(router, "clusvcadm -r s -m " + holder.name)
+    inline = " ; ".join((ROUTER + VIRTUAL % ("more", OTHER, 2)).splitlines()).replace("{ ;", "{")
+    router.write("/var/lvs.xml", re.sub(r"<lvs [^>]*>", '<lvs name="lvs" config="%s"/>' % inline, lab_conf.LVS_SERVICE))
+    router.run("ccs_tool", "put", "/var/lvs.xml", timeout=120)
+    wait_for(lambda: "validate-all of lvs:lvs returned 6" in said(router, "clusvcadm", "--why", "lvs"), "the refusal")
+    assert lab_conf.VIP in said(router, "ip", "-o", "address")
+    assert "service:lvs: started ->" not in router.log("rgmanager.log")

@@ -172,7 +172,7 @@ static const struct part {
 	bool (*is_needed)(struct collector *c);
 } parts[] = {
 	{ "daemons", .get = status_daemons, .without_cluster = true },
-	{ "start_waits", .get = status_start_waits, .daemon = "fenced" },
+	{ "start_waits", .get = status_start_waits },
 	{ "quorum", .read = read_quorum },
 	{ "members", .read = read_members },
 	{ "qdisk", .get = status_qdisk, .for_root = true, .daemon = "ccsd", .is_needed = lacks_votes },

@@ -26,7 +26,7 @@ static void start_waits(struct problems *p, const char *node)
 		"rgmanager does not run on %s", node);
 
 	problem_cause(f, CLU_START_WAITS_WHY);
-	problem_remedy(f, "fence_tool ls on %s shows what is missing; the start then goes on by itself", node);
+	problem_remedy(f, "start the missing nodes, or see fence_tool ls on %s; the start then goes on by itself", node);
 }
 
 static void outdated_console(struct problems *p, const char *node, const json_t *files)

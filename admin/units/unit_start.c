@@ -95,10 +95,21 @@ bool unit_unfence(const char *wait_s)
 	return !code || code == UNFENCE_NOT_NEEDED;
 }
 
+/* Tells the tools why rgmanager does not run yet, until this process ends. */
+static void announce_wait(void)
+{
+	const char *path = unit_run_path(CLU_START_WAITS ".pid");
+	const int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
+
+	if (fd < 0 || flock(fd, LOCK_EX) < 0)
+		printf("%s cannot be locked, so the tools do not know of this wait: %s\n", path, strerror(errno));
+}
+
 bool unit_join_fence_domain(const char *quorum_s, const char *wait_s)
 {
 	int code;
 
+	announce_wait();
 	do
 		code = unit_exit_code(WORDS(HAWSER_SBIN_DIR "/fence_tool", "join", "-q", quorum_s, "-w", wait_s), false);
 	while (code == JOIN_IS_HELD);
@@ -120,6 +131,7 @@ static bool is_alone_in_pair(void)
  */
 bool unit_await_peer(unsigned seconds)
 {
+	announce_wait();
 	for (uint64_t until_ms = unit_now_ms() + seconds * 1000ull; unit_now_ms() < until_ms && is_alone_in_pair();)
 		unit_sleep(PEER_POLL_MS);
 	return true;
@@ -146,17 +158,6 @@ bool unit_start_clients(const char *const *units)
 	return ok;
 }
 
-/* Tells the tools why rgmanager does not run yet, until this process ends. */
-static void announce_wait(void)
-{
-	const char *path = unit_run_path(CLU_START_WAITS ".pid");
-	const int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
-
-	puts(CLU_START_WAITS_WHY ": see fence_tool ls");
-	if (fd < 0 || flock(fd, LOCK_EX) < 0)
-		printf("%s cannot be locked, so the tools do not know of this wait: %s\n", path, strerror(errno));
-}
-
 static bool is_fence_domain_settled(void)
 {
 	json_t *domain = json_loads(unit_output(UNIT_ASK_S, WORDS(HAWSER_SBIN_DIR "/fence_tool", "ls", "--json"), NULL), 0, NULL);
@@ -177,8 +178,10 @@ bool unit_admit_dlm(void)
 	for (; unit_daemon_pid("fenced"); waited = true) {
 		if (is_fence_domain_settled())
 			return true;
-		if (!waited)
+		if (!waited) {
+			puts("dlm_controld waits for quorum, and until each missing node is back or fenced: see fence_tool ls");
 			announce_wait();
+		}
 		unit_sleep(1000);
 	}
 	if (!waited && !unit_is_active("cman.service"))

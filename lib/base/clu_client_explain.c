@@ -19,7 +19,7 @@ void clu_client_explain(const char *daemon, int error, struct clu_buf *ret)
 	switch (-error) {
 	case ECONNREFUSED:
 		if ((!strcmp(daemon, "rgmanager") || !strcmp(daemon, "dlmd")) && clu_running(CLU_START_WAITS)) {
-			clu_buf_printf(ret, "%s: not running on this node yet (" CLU_START_WAITS_WHY "); see fence_tool ls", daemon);
+			clu_buf_printf(ret, "%s: not running on this node yet (" CLU_START_WAITS_WHY "); see clustat --problems", daemon);
 			break;
 		}
 		clu_buf_printf(ret, "%s: not running on this node (nobody listens on its socket); start it as "

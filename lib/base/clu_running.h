@@ -10,9 +10,9 @@
 bool clu_running(const char *daemon);
 /* It has been started since this node booted: no daemon removes its lock file. */
 bool clu_running_ever(const char *daemon);
-/* The lock of this name is held while a unit's start waits for quorum or a fencing. The later units then wait too. */
+/* The lock of this name is held while a unit's start waits for other nodes. The later units then wait too. */
 #define CLU_START_WAITS "start-waits"
-#define CLU_START_WAITS_WHY "the start of the lock managers waits for quorum, and until each missing node is back or fenced"
+#define CLU_START_WAITS_WHY "the node's start waits for quorum, or for a missing node"
 /* Pacemaker serves on this node's corosync. Whatever ends that corosync, or starts Hawser, then harms its resources. */
 bool clu_running_pacemaker(void);
 #define CLU_PACEMAKER_ADVICE "see crm_mon; \"hawser takeover\" moves its services to Hawser"

@@ -288,8 +288,9 @@ def test_dlm_controld_waits_while_the_peer_is_neither_seen_nor_fenced():
             for unit in "lvmlockd.service", "lvmlocks.service":
                 os.unlink(node.path(lab_systemd.LOCAL_UNITS + "/multi-user.target.wants/" + unit))
         n1.boot()
-        wait_for(lambda: "the lock managers waits for quorum" in n1.run("clusvcadm", "--why", "w").err, "the wait", 90)
-        assert "fence_tool ls on n1 shows what is missing" in n1.run("clustat", "--problems").out
+        wait_for(lambda: "dlm_controld waits for quorum" in n1.run("journalctl", "-u", "dlm").out, "the wait", 90)
+        wait_for(lambda: "start waits for quorum" in n1.run("clusvcadm", "--why", "w").err, "the tools to name it")
+        assert "see fence_tool ls on n1; the start then goes on" in n1.run("clustat", "--problems").out
         assert states(n1, "dlm") == {"activating"}
         sh(n1, "systemctl stop hawser.target")
         settle(n1)

@@ -82,11 +82,11 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 {
 	const char *line = rg_agent_reason(e->tail ? e->tail : "");
 	const char *start = e->tail ? error_start(e->tail, line) : line;
-	const char *cause = e->tail ? strstr(e->tail, "ERROR: ") : NULL, *end = line;
+	const char *cause = e->tail && strstr(e->tail, OCF_REASON) ? strstr(e->tail, "ERROR: ") : NULL, *end = line;
 	struct clu_buf b = CLU_BUF_INIT;
 
 	/* An agent of resource-agents marks an error so. It may then log many lines while it waits. */
-	if (cause && cause < start && memchr(cause, '\n', (size_t)(start - cause)))
+	if (cause && cause + strcspn(cause, "\n") < start && strcspn(cause, "\n") <= MAX_ERROR)
 		end = (start = cause) + 1;
 	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
 	if (e->start_error)

@@ -32,9 +32,12 @@ void rg_slow_here(const struct rg *rg, struct clu_buf *ret)
 	}
 }
 
-static bool resource_is_down(const char *action)
+/* A service stays "started" while an agent restarts one of its resources. */
+static bool is_waited_for(const struct rg_svc *s, const char *action)
 {
-	return !strcmp(action, "stop") || !strcmp(action, "start") || !strcmp(action, "recover");
+	if (s->state == RG_STARTED)
+		return !strcmp(action, "stop") || !strcmp(action, "start") || !strcmp(action, "recover");
+	return s->state == RG_STARTING || s->state == RG_STOPPING || s->state == RG_RECOVERABLE;
 }
 
 void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
@@ -46,10 +49,9 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		const Hawser__RgSlow *w = m->slow[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, w->svc);
 
-		if (!s)
+		if (!s || !is_waited_for(s, w->action))
 			continue;
-		s->local->slow = (struct rg_slow){ .nodeid = from, .txn = s->txn, .heard_ms = rg->now_ms, .ran_ms = w->ran_ms,
-			.limit_ms = w->limit_ms, .in_place = s->state == RG_STARTED && resource_is_down(w->action) };
+		s->local->slow = (struct rg_slow){ from, w->ran_ms, w->limit_ms, .heard_ms = rg->now_ms, .txn = s->txn };
 		snprintf(s->local->slow.what, sizeof(s->local->slow.what), "the %.20s of %.80s", w->action, w->agent);
 	}
 }
@@ -57,10 +59,8 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret)
 {
 	uint64_t since = rg->now_ms - s->local->slow.heard_ms;
-	bool waits = s->state == RG_STARTING || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
-		     (s->state == RG_STARTED && s->local->slow.in_place);
 
-	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || s->local->slow.txn != s->txn || since > OUTDATED_MS || !waits)
+	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || s->local->slow.txn != s->txn || since > OUTDATED_MS)
 		return false;
 	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
 		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);

@@ -7,7 +7,7 @@
  * A failover waits for no round. It uses the answers at hand, which follow the kernel's events.
  *
  * A node's answers end with its fencing. If it leaves in order, what it has last found active stays a bar: a shutdown unmounts
- * disks only later. Such a bar costs no running service its failover, and an operator's start overrules it.
+ * disks only later. An operator's start overrules such a bar. So does the failover of a service that ran on another node.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -27,7 +27,7 @@ void rg_plan_answers(struct rg *rg, struct rg_svc *s)
 void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s)
 {
 	for (const struct rg_node *n = c->nodes; s->n_obstacles && n < c->nodes + c->n_nodes; n++)
-		if (!n->answers && !n->lost)
+		if (!n->answers && !n->lost && n->nodeid != s->owner)
 			rg_obstacles_drop(s, n->nodeid, RG_ACTIVE_THERE);
 }
 
@@ -87,9 +87,11 @@ void rg_answers_void(struct rg *rg, struct rg_node *n, bool all)
 	n->round = 0;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_obstacle *active = rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
+		bool may_have_ended = active && !active->outlasts_stop && !n->lost && (s->planned || s->owner == n->nodeid);
 
 		for (enum rg_obstacle_kind kind = 0; s->n_obstacles && kind < RG_NOBSTACLES; kind++)
-			if (kind != RG_ACTIVE_THERE || all || (!n->lost && (s->planned || s->owner == n->nodeid)))
+			if (kind != RG_ACTIVE_THERE || all || may_have_ended)
 				rg_obstacles_drop(s, n->nodeid, kind);
 	}
 }
@@ -105,15 +107,10 @@ void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 
 void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret)
 {
-	Hawser__RgObstacle one = HAWSER__RG_OBSTACLE__INIT;
+	Hawser__RgObstacle one = { PROTOBUF_C_MESSAGE_INIT(&hawser__rg_obstacle__descriptor), .svc = (char *)s->name,
+		.nodeid = o->nodeid, .kind = o->kind, .ability = o->ability, .shortfall = o->shortfall, .why = (char *)o->why,
+		.resource = o->resource, .outlasts_stop = o->outlasts_stop };
 
-	one.svc = (char *)s->name;
-	one.nodeid = o->nodeid;
-	one.kind = o->kind;
-	one.ability = o->ability;
-	one.shortfall = o->shortfall;
-	one.resource = o->resource;
-	one.why = (char *)o->why;
 	clu_pb_add(ret, CLU_PB_FIELD(rg_obstacles, list), &one.base, NULL);
 }
 
@@ -134,7 +131,7 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgObstacle *e = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
-		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource, "" };
+		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource, e->outlasts_stop, "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
 		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && rg_obstacle_set(s, &o) < 0)

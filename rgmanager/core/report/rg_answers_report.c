@@ -53,16 +53,19 @@ void rg_say_answers(struct rg *rg, bool checks)
 	clu_buf_free(&list);
 }
 
+/* An update that waits, or that was refused, adds the resource. So a move of s would not stop it. */
+static bool is_added(const struct rg_svc *s, const struct rg_requirement *q)
+{
+	return s && q->res_id && s->local->tree && !rg_tree_find_resource(s->local->tree, q->res_id);
+}
+
 bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 {
-	const struct rg_svc *s;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, q->svc);
 
 	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
-	s = rg_svc_find(&rg->cluster, q->svc);
-	if (s && s->planned && q->res_id && s->local->tree && !rg_tree_find_resource(s->local->tree, q->res_id))
-		return rg_cluster_holds(rg, q->res_id); /* a waiting update adds it, so a move of s would not stop it */
-	if (s && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
+	if (s && !is_added(s, q) && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
 		return true;
 	return q->res_id && rg_cluster_holds(rg, q->res_id);
 }
@@ -86,8 +89,9 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	bool is_fault;
 
 	if (q->answer == CLU_A_ACTIVE) {
-		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
-		ret->resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0;
+		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE,
+			.resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0,
+			.outlasts_stop = q->digest || is_added(s, q) };
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
 		return q->res_id && (!rg_is_own_work(rg, q) || was_found_before(rg, s, ret));
@@ -107,7 +111,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 struct report {
 	struct clu_buf list;
 	unsigned hindrances;
-	bool differs;
+	bool differs, any;
 };
 
 /* Takes the service's requirements from *at on. */
@@ -130,6 +134,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 		if (now && kind == RG_CANNOT_START && ++r->hindrances > MAX_HINDRANCES)
 			now = NULL;
 		r->differs |= !rg_obstacle_same(known, now);
+		r->any |= now != NULL;
 		if (now)
 			rg_obstacle_pack(s, now, &r->list);
 	}
@@ -139,7 +144,6 @@ bool rg_say_checked(struct rg *rg, const struct rg_requirements *all, uint64_t r
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 	struct report r = { .list = CLU_BUF_INIT };
-	bool any;
 
 	if (!me || !me->answers)
 		return false;
@@ -153,7 +157,6 @@ bool rg_say_checked(struct rg *rg, const struct rg_requirements *all, uint64_t r
 	}
 	if (r.differs || !me->checked || me->round < round)
 		send_answers(rg, RG_ANSWERS_CHECKED, &r.list, round);
-	any = r.list.len != 0;
 	clu_buf_free(&r.list);
-	return any;
+	return r.any;
 }

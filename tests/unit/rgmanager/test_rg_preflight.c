@@ -363,6 +363,29 @@ static void an_added_disk_is_not_mounted_because_its_holder_shuts_down(void **st
 	w_free(w);
 }
 
+static void a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder(void **state)
+{
+	static const char *const mounts[] = { MISPLACED, "D" };
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='nofb'/>" TAIL, NULL);
+
+		assert_int_equal(move(w, "relocate", DB, 2), RG_ESUCCESS);
+		w_expect(w, DB, RG_STARTED, 2);
+		w->fail_code = 5;
+		w_fail(w, "2 validate-all picky:p");
+		w_config(w, HEAD("2") DOMAINS "<service name='db' domain='nofb'><picky name='p'>"
+					      "<fs name='f' mountpoint='/srv' device='/dev/sdb'/></picky></service>" TAIL);
+		answer_all(w, mounts[i]);
+		check_again(w, mounts[i]);
+		assert_true(w_logged(w, "n2 validate-all picky:p"));
+		w_ends(w, 2);
+		answer_all(w, NULL);
+		assert_false(w_logged(w, "start fs:f"));
+		w_free(w);
+	}
+}
+
 static void a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down(void **state)
 {
 	for (int by_fencing = 0; by_fencing < 2; by_fencing++) {
@@ -768,6 +791,7 @@ int main(void)
 		cmocka_unit_test(without_an_interval_the_members_still_say_what_is_active),
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
+		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
 		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
 		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),
 		cmocka_unit_test(a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node),

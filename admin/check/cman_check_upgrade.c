@@ -17,6 +17,8 @@
 #include "cman_check.h"
 #include "cman_doc.h"
 #include "cman_votes.h"
+#include "mount_hidden.h"
+#include "mount_table.h"
 
 #define MAX_NAMED 8u /* resources in one finding */
 
@@ -259,11 +261,32 @@ static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdi
 	}
 }
 
+/* An earlier release mounts the disk over such a server's data, and gives it the service's address. */
+static void check_stray_servers(const struct boot_units *units, struct cman_findings *ret)
+{
+	struct mount_table mounts = { 0 };
+	int r = mount_table_read("/proc/self/mountinfo", &mounts);
+	char folder[PATH_MAX];
+
+	for (size_t i = 0; r == 0 && i < units->n; i++)
+		if (*units->list[i].guard && realpath(units->list[i].guard, folder) && !mount_table_top(&mounts, folder))
+			r = mount_hidden_writer(folder);
+	if (r < 0)
+		cman_check_add(ret, "servers", CMAN_UNSURE, NULL, "the mount points of the services were not examined: %s", strerror(-r));
+	else if (r > 0)
+		cman_check_add(ret, "servers", CMAN_FAULT,
+			"before any node is drained, stop and disable that server on each node that does not run the service",
+			"process %d keeps data in %s, where a service mounts its disk. On a node with an earlier release, such a "
+			"server fails the service's start, and takes the clients' writes meanwhile.",
+			r, folder);
+	mount_table_free(&mounts);
+}
+
 /*
- * hawser-generator guards only the nodes that have this release. Their fstab cannot be read from here, but the nodes of a
+ * hawser-generator guards only the nodes that have this release. The others cannot be examined from here, but the nodes of a
  * cluster are set up alike. A unit with RequiresMountsFor=, such as Debian's PostgreSQL, mounts a disk in spite of noauto.
  */
-static void check_fstab(struct cman_findings *ret)
+static void check_boot(struct cman_findings *ret)
 {
 	struct boot_units units;
 	int r = boot_units_read(&units);
@@ -276,6 +299,7 @@ static void check_fstab(struct cman_findings *ret)
 			"/etc/fstab has a service's disk for %s. A node that boots with an earlier release mounts it for any enabled "
 			"unit that needs it, even with noauto and while another node uses it.",
 			units.in_fstab);
+	check_stray_servers(&units, ret);
 	free(units.list);
 }
 
@@ -364,7 +388,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_agents(conf, &found);
 		check_behaviour(conf, of_changes, &found);
 		if (pending)
-			check_fstab(&found);
+			check_boot(&found);
 		if (r == 0) {
 			check_corosync(info, conf, &found);
 			check_quorum(info, &found);

@@ -323,9 +323,10 @@ def upgrade(admin: Admin, role: str) -> None:
     lab_release.install(node, stage)
     admin.type(node, "systemctl", "daemon-reload")
     admin.type(node, "systemctl", "try-restart", "ccsd.service", "cmannotifyd.service")
-    if "out of /etc/fstab on each node" in " ".join(admin.type(node, "cman_tool", "check", "--upgrade").out.split()):
-        for left in admin.forgotten():
-            if "fstab" in left.what:
+    said = " ".join(admin.type(node, "cman_tool", "check", "--upgrade").out.split())
+    for advice, what in (("out of /etc/fstab on each node", "fstab"), ("disable that server on each", "postgresql is")):
+        for left in admin.forgotten() if advice in said else ():
+            if what in left.what:
                 admin.clean_up(left)
     life_commands.drain_node(admin, node)
     stop_nodes(admin, [node])

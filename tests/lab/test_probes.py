@@ -161,3 +161,14 @@ def test_maintenance_shows_what_runs_and_does_not_end_over_a_part(cluster):
     wait_for(lambda: "s runs on n2" in problems(n1), "the notice")
     sh(n1, "ccs_tool maintenance off")
     wait_for(lambda: "found running on n2" in n2.log("rgmanager.log"), "the takeover")
+
+
+def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, DISK).code == 0
+    for node in n1, n2:
+        sh(node, "systemd-run -u writer -p StandardOutput=append:/var/my-data/rows sleep 900")
+        sh(node, "cp $(command -v cmand) /var/newer; mount --bind /var/newer $(command -v cmand)")
+    found = "keeps data in /var/my-data"
+    wait_for(lambda: found in " ".join(n2.run("cman_tool", "check", "--upgrade").out.split()), "the fault on n2")
+    assert found not in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())

@@ -162,7 +162,7 @@ static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, c
 	const struct rg_entry *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;
 	const struct rg_svc *o = e && e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 
-	return o && rg_may_hold_tree(o->local) &&
+	return o && rg_may_hold_tree(o->local) && !own->local->resumed && /* else it has mounted the disk itself */
 	       rg_is_unlisted_disk(rg->cluster.rm, rg_has(&rg->cluster, RG_F_LEDGER), e->identity);
 }
 

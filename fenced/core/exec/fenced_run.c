@@ -385,15 +385,22 @@ static bool is_needless(const struct fdom *d, const struct fdom_run *r)
 	return n->v.report == FDOM_REPORT_RESTARTED || (n->v.report == FDOM_REPORT_STOPPED && n->v.reason != FDOM_R_REQUEST);
 }
 
+/* The next master would release a victim that is back, while this agent's "off" may be under way. */
+static bool delays_leave(const struct fdom *d, const struct fdom_run *r)
+{
+	return r->child && fdom_run_victim(d, r)->present && d->now_ms < r->said_ms + FDOM_YIELD_MS;
+}
+
 void fdom_runs_check(struct fdom *d)
 {
-	bool may = fdom_is_master(d) && d->local.ring.quorate && !d->local.leave.wanted && !d->local.overtaken;
+	bool may = fdom_is_master(d) && d->local.ring.quorate && !d->local.overtaken;
 
 	for (unsigned i = 0; i < FDOM_MAX_NODES; i++) {
 		struct fdom_run *r = &d->exec->runs[i];
 
 		if (!r->used || r->killed || r->restoring ||
-			(may && fdom_run_victim(d, r) && !waits_in_vain(d, r) && !is_needless(d, r)))
+			(may && fdom_run_victim(d, r) && (!d->local.leave.wanted || delays_leave(d, r)) && !waits_in_vain(d, r) &&
+				!is_needless(d, r)))
 			continue;
 		r->killed = true;
 		if (!r->child)

@@ -175,6 +175,28 @@ static void test_rebooted_node_does_not_take_the_state(void **state)
 	}
 }
 
+static void test_a_master_that_leaves_awaits_the_agent_of_a_rebooted_node(void **state)
+{
+	for (int hangs = 0; hangs < 2; hangs++) {
+		struct clu_event ev = { .type = CLU_EV_SHUTDOWN };
+
+		fw_three(&w, FW_DEFAULTS);
+		fw_crash(&w, 3);
+		fw_start(&w, 3);
+		fw_event(&w, 1, &ev);
+		fw_advance(&w, 5000);
+		assert_non_null(fw_victim(&w, 2, 3));
+		assert_non_null(fw_child(&w, 1, 3));
+		if (hangs)
+			fw_advance(&w, 15000);
+		else
+			fw_child_end(&w, 1, 3, 0, "");
+		assert_false(w.n[1].daemon);
+		assert_null(fw_victim(&w, 2, 3));
+		fw_done(&w);
+	}
+}
+
 /* The agent may have asked for "off" already. A node that served meanwhile would lose its power. */
 static void test_a_rebooted_node_waits_for_the_agent_that_runs(void **state)
 {
@@ -321,6 +343,7 @@ int main(void)
 		cmocka_unit_test(test_late_join_does_not_take_over),
 		cmocka_unit_test(test_newcomer_knows_the_victims),
 		cmocka_unit_test(test_dirty_merge_stays_victim),
+		cmocka_unit_test(test_a_master_that_leaves_awaits_the_agent_of_a_rebooted_node),
 		cmocka_unit_test(test_a_rebooted_node_waits_for_the_agent_that_runs),
 		cmocka_unit_test(test_innocent_merge),
 		cmocka_unit_test(test_rebooted_node_does_not_take_the_state),

@@ -81,7 +81,7 @@ def test_nginx_whose_configuration_fails_its_check(node):
 
 def test_apache_without_its_run_folder(node):
     sh(node, "rm -rf /run/apache2 /run/lock/apache2")
-    server = Resource(node, "apache", "a", {}, IPS["a"])
+    server = Resource(node, "apache", "a", dict(config_file="/etc/apache2/apache2.conf"), IPS["a"])
     server.do("start")
     server.do("monitor", OCF_CHECK_LEVEL=10)
     server.stop_twice()

@@ -30,6 +30,7 @@ struct fdom_run {
 	bool held; /* no program runs: the next one waits for our own word, heard in a ring with quorum */
 	uint64_t word; /* token of the START that was said for it and was not heard yet; 0 = none */
 	uint64_t said_ms;
+	uint64_t leave_ms; /* since when the leave of this node waits for the agent; 0 = it does not */
 	bool heard; /* ... in the present step */
 	bool early; /* ... where it does not count: it is said again with the next view, or after a while */
 	bool by_lease; /* the victim has a watchdog method: if nothing else has failed, the run waits for its end */

@@ -386,9 +386,11 @@ static bool is_needless(const struct fdom *d, const struct fdom_run *r)
 }
 
 /* The next master would release a victim that is back, while this agent's "off" may be under way. */
-static bool delays_leave(const struct fdom *d, const struct fdom_run *r)
+static bool delays_leave(const struct fdom *d, struct fdom_run *r)
 {
-	return r->child && fdom_run_victim(d, r)->present && d->now_ms < r->said_ms + FDOM_YIELD_MS;
+	if (!r->leave_ms)
+		r->leave_ms = d->now_ms;
+	return r->child && fdom_run_victim(d, r)->present && d->now_ms < r->leave_ms + FDOM_YIELD_MS;
 }
 
 void fdom_runs_check(struct fdom *d)

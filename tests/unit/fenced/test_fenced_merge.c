@@ -182,6 +182,7 @@ static void test_a_master_that_leaves_awaits_the_agent_of_a_rebooted_node(void *
 
 		fw_three(&w, FW_DEFAULTS);
 		fw_crash(&w, 3);
+		fw_advance(&w, 20000);
 		fw_start(&w, 3);
 		fw_event(&w, 1, &ev);
 		fw_advance(&w, 5000);

@@ -172,3 +172,17 @@ def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
     found = "keeps data in /var/my-data"
     wait_for(lambda: found in " ".join(n2.run("cman_tool", "check", "--upgrade").out.split()), "the fault on n2")
     assert found not in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
+
+
+def test_a_disk_of_a_refused_update_is_not_mounted_beside_its_holder(cluster):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, IP).code == 0
+    sh(n1, "mount /var/disk /mnt")
+    put(n1, IP + DISK)
+    for _ in range(2):  # each makes a new check, which also finds the service's own address
+        problems(n2)
+    sh(n1, "systemctl stop hawser.target")
+    wait_for(lambda: "start hawser.target on n1" in " ".join(n2.run("clusvcadm", "--why", "s").out.split()), "the bar")
+    assert not is_mounted(n2, "/var/my-data")
+    sh(n1, "umount /mnt; systemctl start hawser.target")
+    cluster.wait_service("service:s")

@@ -76,7 +76,7 @@ static bool was_found_before(const struct rg *rg, const struct rg_svc *s, const 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_obstacle *o = rg_obstacle_at(rg->cluster.svcs[i], rg->self, RG_ACTIVE_THERE);
 
-		if (o && (rg->cluster.svcs[i] == s || o->resource == now->resource))
+		if (o && ((rg->cluster.svcs[i] == s && !o->outlasts_stop) || o->resource == now->resource))
 			return true;
 	}
 	return false;
@@ -123,7 +123,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 	struct rg_obstacle found[RG_NCHECKED] = { { 0 } }, o;
 
 	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at)
-		if (obstacle_of(rg, s, &all->list[*at], &o) && !*found[o.kind].why)
+		if (obstacle_of(rg, s, &all->list[*at], &o) && (!*found[o.kind].why || o.outlasts_stop > found[o.kind].outlasts_stop))
 			found[o.kind] = o;
 	for (enum rg_obstacle_kind kind = 0; kind < RG_NCHECKED; kind++) {
 		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);

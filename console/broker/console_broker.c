@@ -554,6 +554,7 @@ static json_t *state_json(enum console_verb verb)
 	json_decref(verdict);
 	json_object_del(state, "outlook");
 	json_object_del(state, "unsent");
+	json_object_del(state, "start_waits");
 	json_object_del(state, "disks");
 	json_object_del(state, "alerts");
 	json_object_del(state, "outsiders");

@@ -354,7 +354,7 @@ static void link_that_all_nodes_lose_and_regain_moves_nothing(void **state)
 
 static void owner_without_link_tries_a_node_with_a_finding_once(void **state)
 {
-	struct rg_obstacle obstacles[] = { { 1, RG_TRACKED, RG_IMPAIRED, 1, "" }, { 2, RG_CANNOT_START, RG_UNABLE, 0, "" } };
+	struct rg_obstacle obstacles[] = { { 1, RG_TRACKED, RG_IMPAIRED, 1, .why = "" }, { 2, RG_CANNOT_START, RG_UNABLE, .why = "" } };
 	const struct rg_svc s = { .owner = 1, .obstacles = obstacles, .n_obstacles = 2 };
 
 	assert_non_null(rg_move_obstacle(&s, 2));

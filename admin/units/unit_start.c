@@ -168,8 +168,9 @@ static bool is_fence_domain_settled(void)
 }
 
 /*
- * dlm_controld starts only when each other node is a member, or fenced. It cannot merge a lock space that a node has joined alone:
- * recovery then hangs on all nodes. And since fenced does the startup fencing, a node of a pair would replay its peer's journal.
+ * dlm_controld starts only when each other node is a member, or fenced. It cannot merge a lock space that a node has joined
+ * alone: recovery then hangs on all nodes. And since fenced does the startup fencing, a node of a pair would replay its peer's
+ * journal.
  */
 bool unit_admit_dlm(void)
 {

@@ -164,9 +164,9 @@ bool clu_res_runs_unpromoted(const struct clu_res *r)
 bool clu_res_start_polls(const char *agent_path)
 {
 	static const char folder[] = "/heartbeat/";
-	static const char *const agents[] = { "Squid", "apache", "asterisk", "corosync-qnetd", "dovecot", "jboss", "kamailio", "nagios",
-		"named", "nginx", "pgsql", "postfix", "pound", "redis", "rsyslog", "slapd", "syslog-ng", "tomcat", "varnish",
-		"zabbixserver" };
+	static const char *const agents[] = { "Squid", "apache", "asterisk", "corosync-qnetd", "dovecot", "jboss", "kamailio",
+		"nagios", "named", "nginx", "pgsql", "postfix", "pound", "redis", "rsyslog", "slapd", "syslog-ng", "tomcat",
+		"varnish", "zabbixserver" };
 	const char *at = strstr(agent_path, folder);
 
 	for (size_t i = 0; at && i < sizeof(agents) / sizeof(agents[0]); i++)

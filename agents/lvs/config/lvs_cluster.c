@@ -144,7 +144,8 @@ static bool is_address(const struct clu_res *r, const struct lvs_addr *wanted)
 /* Has x, or what is below it, the router of this name, or else this address? */
 static bool holds(const struct clu_node *rm, const struct clu_node *x, const char *router, const struct lvs_addr *address)
 {
-	struct clu_res r = clu_res_of(clu_res_definition(clu_node_child(rm, "resources"), x), clu_node_child(rm, "resource-defaults"));
+	const struct clu_node *definition = clu_res_definition(clu_node_child(rm, "resources"), x);
+	struct clu_res r = clu_res_of(definition, clu_node_child(rm, "resource-defaults"));
 	bool found = router ? is_router(r.def, router) : is_address(&r, address);
 
 	for (const struct clu_node *below = clu_node_child(x, NULL); below && !found; below = clu_node_next(below, NULL))
@@ -154,11 +155,11 @@ static bool holds(const struct clu_node *rm, const struct clu_node *x, const cha
 
 static const struct clu_node *service_with(const struct clu_node *rm, const char *router, const struct lvs_addr *address)
 {
-	const struct clu_node *s = rm ? clu_node_child(rm, NULL) : NULL;
-
-	while (s && !(clu_res_element_has(clu_node_name(s), CLU_RES_TOP) && clu_node_attr(s, "name") && holds(rm, s, router, address)))
-		s = clu_node_next(s, NULL);
-	return s;
+	for (const struct clu_node *s = rm ? clu_node_child(rm, NULL) : NULL; s; s = clu_node_next(s, NULL))
+		if (clu_res_element_has(clu_node_name(s), CLU_RES_TOP) && clu_node_attr(s, "name") &&
+			holds(rm, s, router, address))
+			return s;
+	return NULL;
 }
 
 int lvs_cluster_other_owner(const char *name, const struct lvs_addr *address, struct clu_buf *ret, struct clu_buf *errs)

@@ -131,7 +131,8 @@ static int refuse_addresses_of_services(struct lvsd *l, const struct lvs_conf *c
 		r = lvs_cluster_other_owner(l->opts->name, &floats[i].addr, &service, why);
 		if (r > 0)
 			clu_buf_printf(why, "%s belongs to %s, which can move without the router; choose another address, or"
-				" remove it from that service\n", lvs_addr_text(&floats[i].addr, text), clu_buf_text(&service));
+					    " remove it from that service\n",
+				lvs_addr_text(&floats[i].addr, text), clu_buf_text(&service));
 	}
 	clu_buf_free(&service);
 	return r > 0 ? -EADDRINUSE : r;

@@ -131,7 +131,8 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgObstacle *e = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
-		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource, e->outlasts_stop, "" };
+		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource,
+			e->outlasts_stop, "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
 		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && rg_obstacle_set(s, &o) < 0)

@@ -89,9 +89,9 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	bool is_fault;
 
 	if (q->answer == CLU_A_ACTIVE) {
-		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE,
-			.resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0,
-			.outlasts_stop = q->digest || is_added(s, q) };
+		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
+		ret->resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0;
+		ret->outlasts_stop = q->digest || is_added(s, q);
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
 		return q->res_id && (!rg_is_own_work(rg, q) || was_found_before(rg, s, ret));
@@ -123,7 +123,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 	struct rg_obstacle found[RG_NCHECKED] = { { 0 } }, o;
 
 	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at)
-		if (obstacle_of(rg, s, &all->list[*at], &o) && (!*found[o.kind].why || o.outlasts_stop > found[o.kind].outlasts_stop))
+		if (obstacle_of(rg, s, &all->list[*at], &o) && (!*found[o.kind].why || o.outlasts_stop))
 			found[o.kind] = o;
 	for (enum rg_obstacle_kind kind = 0; kind < RG_NCHECKED; kind++) {
 		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);

@@ -101,8 +101,13 @@ static void announce_wait(void)
 	const char *path = unit_run_path(CLU_START_WAITS ".pid");
 	const int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
 
-	if (fd < 0 || flock(fd, LOCK_EX) < 0)
+	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0)
+		return;
+	/* The step that has the lock may be waiting for this one. */
+	if (errno != EWOULDBLOCK)
 		printf("%s cannot be locked, so the tools do not know of this wait: %s\n", path, strerror(errno));
+	if (fd >= 0)
+		close(fd);
 }
 
 bool unit_join_fence_domain(const char *quorum_s, const char *wait_s)

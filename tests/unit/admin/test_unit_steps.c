@@ -125,6 +125,7 @@ static int end(void **state)
 {
 	for (const char *const *name = WORDS("lvmlockd.env", "lvmlockd.config", "stopped"); *name; name++)
 		remove(unit_run_path("%s", *name));
+	(void)unlink(unit_run_path("start-waits.pid"));
 	clu_buf_free(&m.done);
 	clu_buf_free(&m.said);
 	memset(&m, 0, sizeof(m));

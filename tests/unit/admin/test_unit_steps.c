@@ -123,9 +123,8 @@ static void begin(const char *const *answers)
 
 static int end(void **state)
 {
-	for (const char *const *name = WORDS("lvmlockd.env", "lvmlockd.config", "stopped"); *name; name++)
+	for (const char *const *name = WORDS("lvmlockd.env", "lvmlockd.config", "stopped", "start-waits.pid"); *name; name++)
 		remove(unit_run_path("%s", *name));
-	(void)unlink(unit_run_path("start-waits.pid"));
 	clu_buf_free(&m.done);
 	clu_buf_free(&m.said);
 	memset(&m, 0, sizeof(m));

@@ -48,6 +48,7 @@ enum clu_res_trait {
 	CLU_RES_IMPORTED = 1 << 15, /* a disk that nodes get by <import> */
 	CLU_RES_LOGICAL_UNIT = 1 << 16, /* of an iSCSI target */
 	CLU_RES_REFUSES_DEFAULTS = 1 << 17, /* its validate-all calls the agent's own defaults bad arguments; a start works */
+	CLU_RES_ONCE = 1 << 18, /* of the services that name one such resource, only the first has it */
 };
 
 /* What agents call by different names. */

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The resource types by name. The table is compiled in because members decide by it together: installing a package must not
- * change the answers of a running daemon. A change of an identity, ONE_NODE or NO_INSTANCES needs a new protocol
- * version of rgmanager.
+ * change the answers of a running daemon. A change of an identity, ONE_NODE, ONCE or NO_INSTANCES needs a new
+ * protocol version of rgmanager.
  */
 #include <string.h>
 
 #include "clu_resource.h"
 
 #define EXCLUSIVE (CLU_RES_ONE_NODE | CLU_RES_NO_INSTANCES)
+#define SINGLE (EXCLUSIVE | CLU_RES_ONCE)
 #define DAEMON (CLU_RES_BINDS | CLU_RES_OWN_PROCESSES | CLU_RES_PROBES)
 #define DATABASE (DAEMON | CLU_RES_NO_INSTANCES)
 #define VENDOR (CLU_RES_ANY_PROCESSES | CLU_RES_NO_INSTANCES)
@@ -36,15 +37,15 @@ static const struct clu_res_type elements[] = {
 	{ "action", .kind = CLU_RES_OTHER },
 	{ "track", .kind = CLU_RES_OTHER },
 	{ "script", CLU_RES_SCRIPT, CLU_RES_ANY_PROCESSES, IS("script", "file"), NEEDS("file") },
-	{ "ip", CLU_RES_ADDRESS, EXCLUSIVE, IS("ip", "address"), .live = "monitor_link link_grace sleeptime duplicate_wait" },
-	{ "fs", CLU_RES_MOUNT, EXCLUSIVE | CLU_RES_PROBES, IS("fs", "device"), MOUNT },
+	{ "ip", CLU_RES_ADDRESS, SINGLE, IS("ip", "address"), .live = "monitor_link link_grace sleeptime duplicate_wait" },
+	{ "fs", CLU_RES_MOUNT, SINGLE | CLU_RES_PROBES, IS("fs", "device"), MOUNT },
 	{ "clusterfs", CLU_RES_MOUNT, EXCLUSIVE | CLU_RES_CLUSTERED | CLU_RES_PROBES, IS("fs", "device"), MOUNT },
 	{ "netfs", CLU_RES_MOUNT, CLU_RES_PROBES, MOUNT },
 	{ "bind-mount", CLU_RES_MOUNT, CLU_RES_PROBES, MOUNT, NEEDS("source") },
 	{ "iscsi", CLU_RES_VOLUME, CLU_RES_SESSION | NEW, .live = "try_recovery" },
-	{ "mdraid", CLU_RES_VOLUME, EXCLUSIVE | CLU_RES_ARRAY | NEW, IS("mdraid", "md_dev"), NEEDS("mdadm_conf"), .live = "force_stop" },
-	{ "lvm", CLU_RES_VOLUME, EXCLUSIVE, IS("lvm", "vg_name"), PART("lv_name"), .live = "self_fence" },
-	{ "drbd", CLU_RES_VOLUME, EXCLUSIVE | CLU_RES_REPLICATES | CLU_RES_MIRROR, IS("drbd", "resource") },
+	{ "mdraid", CLU_RES_VOLUME, SINGLE | CLU_RES_ARRAY | NEW, IS("mdraid", "md_dev"), NEEDS("mdadm_conf"), .live = "force_stop" },
+	{ "lvm", CLU_RES_VOLUME, SINGLE, IS("lvm", "vg_name"), PART("lv_name"), .live = "self_fence" },
+	{ "drbd", CLU_RES_VOLUME, SINGLE | CLU_RES_REPLICATES | CLU_RES_MIRROR, IS("drbd", "resource") },
 	{ "nfsserver", CLU_RES_EXPORT, CLU_RES_NO_INSTANCES, NAMED("nfsserver"), NEEDS("path") },
 	{ "nfsexport", CLU_RES_EXPORT, 0, NEEDS("path") },
 	{ "nfsclient", CLU_RES_EXPORT, 0, NEEDS("path"), .live = "allow_recover" },

@@ -31,7 +31,8 @@ struct rg_defs {
 	unsigned n_uses, n_elements;
 	struct entry *list; /* by hash, type, attribute, value, then in the order of reading */
 	unsigned n, cap;
-	const struct clu_node *resources, *defaults;
+	unsigned n_defined; /* the entries of <resources>, which are read first */
+	const struct clu_node *rm, *resources, *defaults;
 	bool repeats, nomem;
 };
 
@@ -141,6 +142,8 @@ static void collect_uses(struct rg_defs *d, const struct clu_node *x, unsigned d
 	const struct clu_res res = rg_defs_resource(d, x);
 	char identity[CLU_RES_IDENTITY_MAX];
 
+	if (rg_defs_is_repeated(d, x))
+		return;
 	if (clu_res_identity(&res, identity))
 		d->uses[d->n_uses++] = use_of(identity, x, clu_res_is_exclusive(&res));
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < MAX_DEPTH; c = clu_node_next(c, NULL))
@@ -189,10 +192,12 @@ struct rg_defs *rg_defs_new(const struct clu_node *rm)
 
 	if (!d)
 		return NULL;
+	d->rm = rm;
 	d->resources = clu_node_child(rm, "resources");
 	d->defaults = clu_node_child(rm, "resource-defaults");
 	for (const struct clu_node *c = clu_node_child(d->resources, NULL); c; c = clu_node_next(c, NULL))
 		collect(d, c, 0);
+	d->n_defined = d->n;
 	for (const struct clu_node *c = clu_node_child(rm, NULL); c; c = clu_node_next(c, NULL))
 		if (strcmp(clu_node_name(c), "resources") != 0 && strcmp(clu_node_name(c), "resource-defaults") != 0)
 			collect(d, c, 0);
@@ -282,6 +287,45 @@ bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const 
 		if (d->list[i].node != x && clu_node_parent(d->list[i].node) != d->resources)
 			return true;
 	return false;
+}
+
+/* Where the service around x begins, in the order of reading. 0: it has no name. */
+static unsigned service_position(const struct rg_defs *d, const struct clu_node *x)
+{
+	const char *attr;
+	struct entry want;
+
+	while (clu_node_parent(x) && clu_node_parent(x) != d->rm)
+		x = clu_node_parent(x);
+	attr = clu_node_attr(x, "ref") ? "ref" : "name";
+	want = entry_of(clu_node_name(x), attr, text(x, attr, ""));
+	for (unsigned i = begin(d, &want); i < d->n && !by_key(&d->list[i], &want); i++)
+		if (d->list[i].node == x)
+			return d->list[i].at;
+	return 0;
+}
+
+unsigned rg_defs_named_before(const struct rg_defs *d, const struct clu_node *x, const char *primary, const char *value,
+	unsigned max)
+{
+	const struct entry wanted[] = { entry_of(clu_node_name(x), "ref", value), entry_of(clu_node_name(x), primary, value) };
+	unsigned end = service_position(d, x), n = 0;
+
+	for (const struct entry *w = wanted; w < wanted + 2; w++)
+		for (unsigned i = begin(d, w); n < max && i < d->n && d->list[i].at < end && !by_key(&d->list[i], w); i++)
+			n += d->list[i].at >= d->n_defined;
+	return n;
+}
+
+bool rg_defs_is_repeated(const struct rg_defs *d, const struct clu_node *x)
+{
+	const char *primary, *value;
+
+	if (!clu_res_element_has(clu_node_name(x), CLU_RES_ONCE))
+		return false;
+	primary = clu_res_element_is(clu_node_name(x), CLU_RES_ADDRESS) ? "address" : "name";
+	value = clu_node_attr(rg_definition(d, x), primary);
+	return value && rg_defs_named_before(d, x, primary, value, 1);
 }
 
 const struct clu_node *rg_defs_resources(const struct rg_defs *d)

@@ -25,6 +25,12 @@ bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, cons
 /* Whether an element other than x has this value of attr, which may be "ref". The entries of <resources> do not count. */
 bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const char *type, const char *attr, const char *value);
 
+/* How many elements of earlier services refer to the resource or define it, counted up to max. primary: its attribute. */
+unsigned rg_defs_named_before(const struct rg_defs *d, const struct clu_node *x, const char *primary, const char *value,
+	unsigned max);
+/* x is of a type that only one service may have, and an earlier one names it. x and its children are no part of their service. */
+bool rg_defs_is_repeated(const struct rg_defs *d, const struct clu_node *x);
+
 /* The first definition with this value, those in <resources> before all others; NULL when there is none. */
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value);
 

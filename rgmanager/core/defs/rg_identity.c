@@ -32,6 +32,8 @@ static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned 
 	char identity[CLU_RES_IDENTITY_MAX];
 	struct rg_resource r = { .res = rg_defs_resource(p->defs, x), .identity = identity };
 
+	if (rg_defs_is_repeated(p->defs, x))
+		return false;
 	if (clu_res_identity(&r.res, identity)) {
 		r.sharing = sharing_of(p, x, &r);
 		if (fn(ctx, &r))
@@ -69,8 +71,7 @@ struct pair {
 /* Of two addresses that are written alike, the trees leave the later one out (rg_collision). */
 static bool is_repeated_address(const struct clu_res *a, const struct clu_res *b)
 {
-	return a->type == b->type && clu_res_address(a) && !strcmp(clu_res_address(a), clu_res_address(b)) &&
-	       (a->def != b->def || clu_res_element_is(clu_node_name(a->def), CLU_RES_ADDRESS));
+	return a->type == b->type && clu_res_address(a) && !strcmp(clu_res_address(a), clu_res_address(b)) && a->def != b->def;
 }
 
 static bool conflicts(void *pair, const struct rg_resource *r)

@@ -12,7 +12,7 @@
 
 struct build {
 	const struct rg_policy *policy;
-	const struct clu_node *rm, *service;
+	const struct clu_node *service;
 	const struct rg_defs *defs;
 	const struct rg_registry *reg;
 	struct clu_buf *findings;
@@ -327,45 +327,17 @@ static unsigned used(struct rg_inst *root, const char *key)
 	return n;
 }
 
-/* How often an element and what is below it stand for the resource with this primary value. */
-static unsigned mentions(const struct clu_node *x, const struct rg_meta *m, const char *value, unsigned depth)
-{
-	const char *v = clu_node_attr(x, "ref") ? clu_node_attr(x, "ref") : clu_node_attr(x, m->params[0].name);
-	unsigned n = !strcmp(clu_node_name(x), m->type) && v && !strcmp(v, value);
-
-	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < RG_MAX_DEPTH; c = clu_node_next(c, NULL))
-		n += mentions(c, m, value, depth + 1);
-	return n;
-}
-
-/* False if the index proves that only x stands for the resource: the usual case needs no walk over all services. */
-static bool may_stand_elsewhere(const struct build *b, const struct rg_inst *i, const struct clu_node *x)
-{
-	const struct clu_node *defaults = rg_defs_defaults(b->defs);
-	const char *value = i->values[0].value;
-
-	return !*value || (defaults && mentions(defaults, i->meta, value, 0)) ||
-		rg_defs_elsewhere(b->defs, x, i->meta->type, "ref", value) ||
-		rg_defs_elsewhere(b->defs, x, i->meta->type, i->meta->params[0].name, value);
-}
-
-/*
- * Is the resource here one too many? Services further up in the document come
- * first, so that all nodes leave out the same place.
- */
+/* Is the resource here one too many? The ledger passes over a repeated one, so that holds whatever the agent says. */
 static bool too_many(const struct build *b, const struct rg_inst *i, const struct clu_node *x)
 {
-	unsigned n;
+	const struct rg_meta *m = i->meta;
 
-	if (!i->meta->maxinstances || !i->meta->n_params || !i->values[0].value)
+	if (rg_defs_is_repeated(b->defs, x))
+		return true;
+	if (!m->maxinstances || !m->n_params || !i->values[0].value)
 		return false;
-	n = used(b->root, i->key);
-	if (!may_stand_elsewhere(b, i, x))
-		return n >= i->meta->maxinstances;
-	for (const struct clu_node *s = clu_node_child(b->rm, NULL); s && s != b->service; s = clu_node_next(s, NULL))
-		if (strcmp(clu_node_name(s), "resources") != 0)
-			n += mentions(s, i->meta, i->values[0].value, 0);
-	return n >= i->meta->maxinstances;
+	return used(b->root, i->key) + rg_defs_named_before(b->defs, x, m->params[0].name, i->values[0].value, m->maxinstances) >=
+	       m->maxinstances;
 }
 
 static bool name_it(struct build *b, struct rg_inst *i)
@@ -642,7 +614,7 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 	struct rg_inst **ret, struct clu_buf *findings, struct rg_gaps *gaps)
 {
 	struct rg_gaps unasked;
-	struct build b = { .rm = clu_node_parent(p->xml), .service = p->xml, .defs = p->defs, .reg = reg, .findings = findings,
+	struct build b = { .service = p->xml, .defs = p->defs, .reg = reg, .findings = findings,
 		.gaps = gaps ? gaps : &unasked, .policy = p };
 	struct rg_inst *root;
 

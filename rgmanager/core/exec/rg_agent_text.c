@@ -86,8 +86,10 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 	struct clu_buf b = CLU_BUF_INIT;
 
 	/* An agent of resource-agents marks an error so. It may then log many lines while it waits. */
-	if (cause && cause + strcspn(cause, "\n") < start && strcspn(cause, "\n") <= MAX_ERROR)
-		end = (start = cause) + 1;
+	if (cause && cause + strcspn(cause, "\n") < start && strcspn(cause, "\n") <= MAX_ERROR) {
+		start = cause;
+		end = cause + strcspn(cause, "\n");
+	}
 	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
 	if (e->start_error)
 		clu_buf_printf(&b, "could not run %s: %s", st->inst->meta->path, strerror(-e->start_error));

@@ -174,6 +174,9 @@ static void place(struct rg *rg, struct rg_svc *s)
 			node = s->home;
 			rg_route_aim(s, node);
 			clu_buf_str(&why, "no other place");
+		} else {
+			clu_buf_free(&why_not); /* it lacks what keeps the service from its home */
+			(void)rg_choose(&rg->cluster, s, NULL, &why_not);
 		}
 	}
 	if (node && why_not.len)
@@ -399,7 +402,8 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	better = rg_rate(&rg->cluster, s, nodeid, &why) > rg_rate(&rg->cluster, s, s->owner, &why_owner);
 	if (why != RG_FITS || !(better || (s->n_start_failures && is_next_best(&rg->cluster, s, nodeid)))) {
 		defer_failback(&rg->cluster, s, nodeid);
-		stays(rg, s, nodeid);
+		if (why == RG_FITS)
+			stays(rg, s, nodeid);
 		return;
 	}
 	clu_buf_printf(&text, "relocating to better node %s: ", rg_node_name(rg, nodeid));

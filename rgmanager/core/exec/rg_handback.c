@@ -23,6 +23,7 @@ static void settle(struct rg *rg, struct rg_local *l)
 	if (!runs_here)
 		return;
 	rg_keep_tree(l);
+	l->taken_over = l->tree && l->tree->meta->only_with;
 	for (struct rg_inst *i = l->tree; i && l->saw != RG_SAW_ALL; i = rg_inst_walk(l->tree, i))
 		rg_check_at(l, i, rg->now_ms);
 }

@@ -260,7 +260,8 @@ static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 {
 	const struct rg_meta *m = st->inst->meta;
 
-	if (!rg->opt.skip_idle_agents || !m->only_with || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
+	if (!rg->opt.skip_idle_agents || !m->only_with ||
+		(st->kind != RG_STEP_START && st->kind != RG_STEP_STOP && st->kind != RG_STEP_RECOVER))
 		return false;
 	for (unsigned k = 0; k < m->n_params; k++) {
 		const char *value = m->params[k].enables ? rg_inst_value(st->inst, m->params[k].name) : NULL;

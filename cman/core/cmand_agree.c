@@ -111,6 +111,7 @@ static void say_go(struct cmand_core *c, struct clu_out *out)
 	if (cmand_keys_differ(&c->g, &key) || !cmand_keys_allow_reload(&c->g))
 		return;
 	c->go_said = true;
+	c->go_ring = c->ring;
 	m.kind = HAWSER__CMAND_KIND__CMAND_GO;
 	m.version = version;
 	m.number = c->g.reloads + 1;
@@ -119,13 +120,14 @@ static void say_go(struct cmand_core *c, struct clu_out *out)
 
 static void run_reload(struct cmand_core *c, uint64_t number, struct clu_out *out)
 {
-	char known[CLU_MAX_NODES * 11 + 1];
-	const char *const argv[] = { c->apply, "reload", known, NULL };
+	char known[CLU_MAX_NODES * 11 + 1], ring[24];
+	const char *const argv[] = { c->apply, "reload", known, ring, NULL };
 	const struct clu_run run = { .id = CMAND_CHILD_RELOAD, .argv = argv, .deadline_ms = CMAND_RELOAD_MS };
 
 	/* Two sides of a split are one ring before they are one group; this state knows nothing of the other one's files. */
 	for (unsigned i = 0, at = 0; i < c->g.n; i++)
 		at += (unsigned)snprintf(known + at, sizeof(known) - at, "%s%u", i ? "," : "", c->g.nodes[i].nodeid);
+	snprintf(ring, sizeof(ring), "%llu", (unsigned long long)c->go_ring);
 	c->reloading = true;
 	c->reload_number = number;
 	clu_out_run(out, &run);
@@ -165,6 +167,10 @@ void cmand_reload_ended(struct cmand_core *c, const struct clu_child_end *e, str
 		c->reload_next = 0;
 		return;
 	}
+	/* A change of the ring is no refusal of the files: all look again at once. */
+	m.kind = HAWSER__CMAND_KIND__CMAND_AGAIN;
+	if (c->member && e->exit_code && c->ring != c->go_ring)
+		send(&m, out);
 	m.kind = HAWSER__CMAND_KIND__CMAND_DONE;
 	m.version = c->g.reload_version;
 	m.number = c->reload_number;

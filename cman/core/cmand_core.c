@@ -47,6 +47,7 @@ static void on_quorum(struct cmand_core *c, const struct clu_quorum *q)
 		c->look_due = true;
 	c->quorum_known = true;
 	c->quorate = q->quorate;
+	c->ring = q->ring.seq;
 	c->n_q_nodes = 0;
 	for (unsigned i = 0; i < q->n_nodes && i < CLU_MAX_NODES; i++)
 		c->q_nodes[c->n_q_nodes++] = q->nodes[i];

@@ -37,6 +37,7 @@
  *
  * Nodes that are in the ring and not yet in the group (a split is being mended) have files that nobody here knows:
  * the program that asks corosync refuses then, which is a failure like any other, and newcomers have all try again.
+ * It also refuses in a later ring than that of the GO: the others may have written new files while its node stalled.
  *
  * Beside that, it takes this node out of the cluster where that alone lets the others finish a membership (cmand_deaf.h).
  *

@@ -80,6 +80,7 @@ struct cmand_core {
 	bool quorum_known, quorate;
 	uint32_t q_nodes[CLU_MAX_NODES];
 	unsigned n_q_nodes;
+	uint64_t ring, go_ring;		/* sequence numbers: of the last quorum notice, and of that when we said GO */
 	struct clu_conf *conf;		/* in force */
 	uint64_t version;
 	bool look_due;			/* something may have changed since the last look began */

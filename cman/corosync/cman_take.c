@@ -283,7 +283,7 @@ static bool is_among(const char *ids, uint32_t id)
 	return false;
 }
 
-static int check_members(const char *known, struct clu_buf *lines)
+static int check_members(const char *known, uint64_t ring, struct clu_buf *lines)
 {
 	const struct cman_info *info;
 	int r = cman_info_get(&info);
@@ -301,12 +301,15 @@ static int check_members(const char *known, struct clu_buf *lines)
 			"it is tried again when it has\n", m->name);
 		return -EAGAIN;
 	}
-	return 0;
+	if (!ring || info->ring_seq <= ring)
+		return 0;
+	clu_buf_str(lines, "the membership has changed since the nodes wrote their corosync.conf; it is tried again\n");
+	return -EAGAIN;
 }
 
-int cman_take_reload(const char *known, struct clu_buf *lines)
+int cman_take_reload(const char *known, uint64_t ring, struct clu_buf *lines)
 {
-	int r = known ? check_members(known, lines) : 0;
+	int r = known ? check_members(known, ring, lines) : 0;
 
 	if (r < 0)
 		return r;

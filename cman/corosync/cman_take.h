@@ -34,9 +34,10 @@ int cman_take_test(const char *text, struct clu_buf *lines);
 
 /*
  * Has corosync read its file, on all nodes. known: their ids, divided by commas; -EAGAIN when another one is in the ring,
- * whose file may be any. NULL: whoever is there. 0, or negative errno with the reason in lines.
+ * whose file may be any. NULL: whoever is there. ring: the sequence number of the ring in which their files were
+ * known; -EAGAIN in a later one. 0: any. Returns 0, or a negative errno with the reason in lines.
  */
-int cman_take_reload(const char *known, struct clu_buf *lines);
+int cman_take_reload(const char *known, uint64_t ring, struct clu_buf *lines);
 
 /* Why corosync did not take over what it was asked to: the end of its log, in lines. */
 void cman_take_refused(const struct clu_conf *conf, struct clu_buf *lines);

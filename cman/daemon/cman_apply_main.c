@@ -4,7 +4,8 @@
  *
  *   look [tried]   write this node's corosync.conf if corosync does not run with it, and take a step of a key change
  *                  (exit codes: cmand_core.h)
- *   reload IDS     have corosync read the files of all nodes, if no other node is there
+ *   reload IDS [RING]
+ *                  have corosync read the files of all nodes, if no other node is there and no later ring has formed
  *   answer         tell nodes that want to join what runs here (cman_peer.h); ends when it is told to
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
  *   member         print the name of another node that has quorum or a newer version, or fail (for ccs_tool)
@@ -149,7 +150,7 @@ int main(int argc, char **argv)
 
 	clu_stdout_watch("cman_apply");
 	if (!strcmp(verb, "reload"))
-		code = cman_take_reload(argc > 2 ? argv[2] : NULL, &lines) < 0;
+		code = cman_take_reload(argc > 2 ? argv[2] : NULL, argc > 3 ? strtoull(argv[3], NULL, 10) : 0, &lines) < 0;
 	else if (!strcmp(verb, "leave") || !strcmp(verb, "try-leave"))
 		code = cman_leave(&(struct cman_leave_opts){ .force = !strcmp(verb, "leave"), .until_ms = CMAN_FOREVER });
 	else if (!strcmp(verb, "qdevice"))

@@ -21,7 +21,7 @@ static int reload_here(enum cman_validate validate)
 	if (!r)
 		r = cman_take_look(conf, false, NULL, &lines);
 	for (unsigned step = 0; step < MAX_STEPS && (r == CMAN_TAKE_STAGED || r == CMAN_TAKE_NEXT_STEP); step++) {
-		r = cman_take_reload(NULL, &lines);
+		r = cman_take_reload(NULL, 0, &lines);
 		if (!r)
 			r = cman_take_look(conf, false, NULL, &lines);
 		if (r == CMAN_TAKE_STAGED) {

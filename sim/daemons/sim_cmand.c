@@ -27,6 +27,7 @@ struct place {
 	uint64_t runs, file;
 	bool looks, reloads;
 	sim_nodes known;	/* to the one that is to ask corosync */
+	uint64_t ring;		/* ... and in which it may ask */
 	struct look look;
 	uint64_t answerer;	/* id of the program, 0: none */
 };
@@ -193,6 +194,10 @@ static void fire_ask(struct sim_world *w, struct sim_event *e)
 		(void)program(w, e->node, RING_WAIT_US, fire_ask);
 		return;
 	}
+	if (sim_ring_id(n) > w->cmand->at[e->node].ring) {
+		ends(w, e->node, CMAND_CHILD_RELOAD, 1);
+		return;
+	}
 	for (unsigned i = 1; i <= w->n_nodes; i++)
 		if (w->node[i].corosync && w->node[i].ring == n->ring && !(w->cmand->at[e->node].known >> i & 1)) {
 			ends(w, e->node, CMAND_CHILD_RELOAD, 1);
@@ -224,6 +229,7 @@ void sim_cmand_run(struct sim_world *w, unsigned node, const struct clu_run *run
 			sim_fail(w, "cman: cmand of node %u has two reloads under way", node);
 		p->reloads = true;
 		p->known = 0;
+		p->ring = run->argv[3] ? strtoull(run->argv[3], NULL, 10) : UINT64_MAX;
 		for (const char *id = run->argv[2]; id; id = strchr(id, ',') ? strchr(id, ',') + 1 : NULL)
 			p->known |= SIM_BIT(strtoul(id, NULL, 10));
 		(void)program(w, node, (1 + sim_rnd(w, sim_chance(w, 150) ? 4000 : 40)) * MS, fire_ask);

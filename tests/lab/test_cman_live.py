@@ -205,6 +205,8 @@ def test_corosync_is_not_asked_when_a_node_is_there_that_cmand_does_not_know(nod
     n1 = nodes[0]
     done = n1.run(APPLY, "reload", "1,3")
     assert done.code == 1 and done.out.startswith("n2 has come into the cluster"), done
+    done = n1.run(APPLY, "reload", "1,2,3", "1")
+    assert done.code == 1 and done.out.startswith("the membership has changed"), done
     assert not has_reloaded(n1)
     assert n1.run(APPLY, "reload", "1,2,3,4").code == 0
     wait_for(lambda: has_reloaded(n1), "corosync to read its file")

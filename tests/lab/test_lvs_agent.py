@@ -54,6 +54,16 @@ def test_agent_from_start_to_stop(world):
     assert VIP not in world.addresses("eth0")
 
 
+def test_a_change_to_a_director_that_the_kernel_lacks_is_refused(world):
+    world.write(conf(virtual({1: 1})))
+    me = {"name": "lvs", "file": world.conf}
+    assert agent(world, "start", **me).returncode == 0
+    has_ipvs = world.status()["director"] == "ipvs"
+    assert agent(world, "validate-all", director="nft", **me).returncode == 0
+    done = agent(world, "validate-all", director="ipvs", **me)
+    assert (done.returncode, "has no IPVS" in done.stderr) == ((0, False) if has_ipvs else (6, True))
+
+
 def test_agent_start_after_a_crash_of_the_daemon_cleans_up(world):
     world.write(conf(virtual({1: 1})))
     me = {"name": "lvs", "file": world.conf}

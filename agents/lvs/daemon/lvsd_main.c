@@ -298,11 +298,42 @@ static int ask_dry_run(const struct lvsd_opts *o, bool file_given, json_t **ret)
 	return lvsd_ask_json(o->name, request, LVSD_CHANGE_MS, ret);
 }
 
+static bool has_other_director(const struct lvsd_opts *o)
+{
+	json_t *status;
+	bool other;
+
+	if (!strcmp(o->director, "auto") || lvsd_ask(o->name, "status", LVSD_CLIENT_MS, &status) < 0)
+		return false;
+	other = strcmp(o->director, member(status, "director")) != 0;
+	json_decref(status);
+	return other;
+}
+
+static bool kernel_has_director(const struct lvsd_opts *o)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	int r = strcmp(o->director, "ipvs") ? 0 : lvs_ipvs_probe(&why);
+
+	if (r < 0)
+		fprintf(stderr, "lvsd: %s", why.len ? clu_buf_text(&why) : "out of memory\n");
+	clu_buf_free(&why);
+	return r >= 0;
+}
+
 static int do_dry_run(const struct lvsd_opts *o, bool file_given)
 {
 	json_t *answer;
-	int r = ask_dry_run(o, file_given, &answer);
+	int r;
 
+	if (!kernel_has_director(o))
+		return LVSD_FAILED;
+	/* The daemon would judge the file by its own director. */
+	if (has_other_director(o)) {
+		printf("the director changes to %s, which needs a restart\n", o->director);
+		return LVSD_OK;
+	}
+	r = ask_dry_run(o, file_given, &answer);
 	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : tell_verdict(o, answer, true);
 }
 

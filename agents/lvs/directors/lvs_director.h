@@ -81,5 +81,6 @@ extern const struct lvs_director_ops lvs_nft_ops;
  * else what the back end says, with why.
  */
 int lvs_director_open(const char *which, const char *instance, struct lvs_director **ret, struct clu_buf *why);
+int lvs_ipvs_probe(struct clu_buf *why); /* what open() would return; it changes no setting */
 
 #endif

@@ -99,7 +99,7 @@ static struct lvs_director *ipvs_close(struct lvs_director *d)
 	return NULL;
 }
 
-static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu_buf *why)
+static int ipvs_connect(struct lvs_director **ret, struct clu_buf *why)
 {
 	struct ipvs_director *v = calloc(1, sizeof(*v));
 	int r;
@@ -121,11 +121,29 @@ static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu
 		ipvs_close(&v->base);
 		return r < 0 ? -EIO : -ENOENT;
 	}
-	set_vs_sysctl("expire_nodest_conn", "0", "1");
 	nl_socket_set_msg_buf_size(v->sock, ANSWER_BYTES);
 	nl_socket_disable_msg_peek(v->sock);
 	*ret = &v->base;
 	return 0;
+}
+
+static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu_buf *why)
+{
+	int r = ipvs_connect(ret, why);
+
+	if (r == 0)
+		set_vs_sysctl("expire_nodest_conn", "0", "1");
+	return r;
+}
+
+int lvs_ipvs_probe(struct clu_buf *why)
+{
+	struct lvs_director *d;
+	int r = ipvs_connect(&d, why);
+
+	if (r == 0)
+		ipvs_close(d);
+	return r;
 }
 
 static int ipvs_check(const char *file, const struct lvs_conf *conf, struct clu_buf *why)

@@ -261,25 +261,43 @@ static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdi
 	}
 }
 
-/* An earlier release mounts the disk over such a server's data, and gives it the service's address. */
-static void check_stray_servers(const struct boot_units *units, struct cman_findings *ret)
+/* A process that keeps data in a service's mount point, on the disk or without it. 0: none; or a negative errno. */
+static int find_server(const struct boot_units *units, bool mounted, char folder[PATH_MAX])
 {
 	struct mount_table mounts = { 0 };
 	int r = mount_table_read("/proc/self/mountinfo", &mounts);
-	char folder[PATH_MAX];
 
 	for (size_t i = 0; r == 0 && i < units->n; i++)
-		if (*units->list[i].guard && realpath(units->list[i].guard, folder) && !mount_table_top(&mounts, folder))
+		if (*units->list[i].guard && realpath(units->list[i].guard, folder) &&
+			(mount_table_top(&mounts, folder) != NULL) == mounted)
 			r = mount_hidden_writer(folder);
+	mount_table_free(&mounts);
+	return r;
+}
+
+/*
+ * An earlier release mounts the disk over a stray server's data, and gives that server the service's address. The owner of the
+ * service cannot see such a server, and its drain is the move that meets it.
+ */
+static void check_stray_servers(const struct boot_units *units, struct cman_findings *ret)
+{
+	static const char remedy[] =
+		"before any node is drained, stop and disable that server on each node that does not run the service";
+	char folder[PATH_MAX];
+	int r = find_server(units, false, folder);
+
 	if (r < 0)
 		cman_check_add(ret, "servers", CMAN_UNSURE, NULL, "the mount points of the services were not examined: %s", strerror(-r));
 	else if (r > 0)
-		cman_check_add(ret, "servers", CMAN_FAULT,
-			"before any node is drained, stop and disable that server on each node that does not run the service",
+		cman_check_add(ret, "servers", CMAN_FAULT, remedy,
 			"process %d keeps data in %s, where a service mounts its disk. On a node with an earlier release, such a "
 			"server fails the service's start, and takes the clients' writes meanwhile.",
 			r, folder);
-	mount_table_free(&mounts);
+	else if ((r = find_server(units, true, folder)) > 0)
+		cman_check_add(ret, "servers", CMAN_DOUBT, remedy,
+			"process %d serves the data on the disk in %s. The other nodes cannot be examined from here. If the same "
+			"server runs on one that has an earlier release, it takes the clients' writes when the service moves there.",
+			r, folder);
 }
 
 /*

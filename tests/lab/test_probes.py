@@ -171,7 +171,8 @@ def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
         sh(node, "cp $(command -v cmand) /var/newer; mount --bind /var/newer $(command -v cmand)")
     found = "keeps data in /var/my-data"
     wait_for(lambda: found in " ".join(n2.run("cman_tool", "check", "--upgrade").out.split()), "the fault on n2")
-    assert found not in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
+    said = " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
+    assert found not in said and "serves the data on the disk in /var/my-data" in said
 
 
 def test_a_disk_of_a_refused_update_is_not_mounted_beside_its_holder(cluster):

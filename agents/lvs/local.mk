@@ -63,11 +63,11 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \
 	agents/lvs/directors/lvs_marks.h agents/lvs/directors/lvs_nft.c agents/lvs/directors/lvs_nft_table.c \
 	agents/lvs/directors/lvs_nft_table.h agents/lvs/directors/lvs_sysctl.c agents/lvs/directors/lvs_sysctl.h \
-	agents/lvs/config/lvs_cluster.c agents/lvs/config/lvs_cluster.h rgmanager/model/rg_lvs.c
-lvsd_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/model
+	agents/lvs/config/lvs_cluster.c agents/lvs/config/lvs_cluster.h
+lvsd_CPPFLAGS = $(LVS_CPPFLAGS)
 lvsd_CFLAGS = $(LVS_CFLAGS) -pthread
-lvsd_LDADD = liblvsask.la liblvskey.la liblvscheck.la liblvscore.la libhwip.la libclushell.la libclubase.la $(NFT_LIBS) \
-	$(CPG_LIBS) $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
+lvsd_LDADD = liblvsask.la liblvskey.la liblvscheck.la liblvscore.la libhwip.la librgcore.la libclushell.la libclubase.la \
+	$(NFT_LIBS) $(CPG_LIBS) $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
 lvsadm_SOURCES = agents/lvs/tools/lvsadm.c
 lvsadm_CPPFLAGS = $(LVS_CPPFLAGS)
 lvsadm_CFLAGS = $(LVS_CFLAGS)

@@ -10,9 +10,9 @@
 
 #include "clu_conf.h"
 #include "clu_path.h"
-#include "clu_related.h"
-#include "clu_resource.h"
+#include "clu_preflight.h"
 #include "lvs_parse.h"
+#include "rg_identity.h"
 #include "rg_lvs.h"
 
 /* In document order, without recursion. */
@@ -70,68 +70,9 @@ int lvs_cluster_load(const char *name, const char *default_file, struct lvs_conf
 	return r;
 }
 
-static bool is_listed(const struct clu_buf *list, const struct clu_node *service)
+static bool is_address(void *wanted, const struct rg_resource *r)
 {
-	const struct clu_node *const *all = (const void *)list->data;
-
-	for (size_t i = 0; i < list->len / sizeof(*all); i++)
-		if (all[i] == service)
-			return true;
-	return false;
-}
-
-/* NAME or TYPE:NAME. */
-static bool is_called(const struct clu_node *service, const char *word, size_t len)
-{
-	const char *name = clu_node_attr(service, "name"), *type = clu_node_name(service);
-
-	if (len > strlen(type) && word[strlen(type)] == ':' && !strncmp(word, type, strlen(type))) {
-		word += strlen(type) + 1;
-		len -= strlen(type) + 1;
-	}
-	return name && strlen(name) == len && !strncmp(name, word, len);
-}
-
-/* Appends the service, and those on whose node with= keeps it. */
-static void add_leaders(const struct clu_node *service, struct clu_buf *list)
-{
-	const char *with = clu_node_attr(service, "with"), *mode = clu_node_attr(service, "with_mode");
-
-	if (is_listed(list, service))
-		return;
-	clu_buf_append(list, &service, sizeof(service));
-	if (list->error || !with || (mode && !strcmp(mode, "soft")))
-		return;
-	for (const struct clu_node *s = clu_node_child(clu_node_parent(service), NULL); s; s = clu_node_next(s, NULL)) {
-		bool leads = is_called(s, with, strlen(with));
-		size_t len;
-
-		for (const char *at = with; !leads && (len = clu_related_next(&at)); at += len)
-			leads = is_called(s, at, len);
-		if (leads)
-			add_leaders(s, list);
-	}
-}
-
-/* 1, 0 or -ENOMEM. */
-static int share_their_node(const struct clu_node *a, const struct clu_node *b)
-{
-	struct clu_buf of_a = CLU_BUF_INIT, of_b = CLU_BUF_INIT;
-	int r = 0;
-
-	add_leaders(a, &of_a);
-	add_leaders(b, &of_b);
-	for (const struct clu_node *s = clu_node_child(clu_node_parent(a), NULL); s && !r; s = clu_node_next(s, NULL))
-		r = is_listed(&of_a, s) && is_listed(&of_b, s);
-	r = of_a.error || of_b.error ? -ENOMEM : r;
-	clu_buf_free(&of_a);
-	clu_buf_free(&of_b);
-	return r;
-}
-
-static bool is_address(const struct clu_res *r, const struct lvs_addr *wanted)
-{
-	const char *written = clu_res_address(r);
+	const char *written = clu_res_address(&r->res);
 	char text[LVS_ADDR_TEXT];
 	struct lvs_addr address;
 
@@ -141,41 +82,51 @@ static bool is_address(const struct clu_res *r, const struct lvs_addr *wanted)
 	return lvs_addr_parse(text, &address) == 0 && !lvs_addr_cmp(&address, wanted);
 }
 
-/* Has x, or what is below it, the router of this name, or else this address? */
-static bool holds(const struct clu_node *rm, const struct clu_node *x, const char *router, const struct lvs_addr *address)
+static bool is_named_router(void *name, const struct rg_resource *r)
 {
-	const struct clu_node *definition = clu_res_definition(clu_node_child(rm, "resources"), x);
-	struct clu_res r = clu_res_of(definition, clu_node_child(rm, "resource-defaults"));
-	bool found = router ? is_router(r.def, router) : is_address(&r, address);
-
-	for (const struct clu_node *below = clu_node_child(x, NULL); below && !found; below = clu_node_next(below, NULL))
-		found = holds(rm, below, router, address);
-	return found;
+	return is_router(r->res.def, name);
 }
 
-static const struct clu_node *service_with(const struct clu_node *rm, const char *router, const struct lvs_addr *address)
+static const struct rg_policy *service_with(const struct rg_rm *rm, rg_resource_fn *is_wanted, const void *wanted)
 {
-	for (const struct clu_node *s = rm ? clu_node_child(rm, NULL) : NULL; s; s = clu_node_next(s, NULL))
-		if (clu_res_element_has(clu_node_name(s), CLU_RES_TOP) && clu_node_attr(s, "name") &&
-			holds(rm, s, router, address))
-			return s;
+	for (unsigned i = 0; i < rm->n_policies; i++)
+		if (rg_each_resource(&rm->policies[i], is_wanted, (void *)wanted))
+			return &rm->policies[i];
 	return NULL;
+}
+
+static int other_owner(const struct rg_rm *rm, const char *name, const struct lvs_addr *address, struct clu_buf *ret)
+{
+	const struct rg_policy *own = service_with(rm, is_named_router, name), *other = service_with(rm, is_address, address);
+	struct clu_buf of_own = CLU_BUF_INIT, of_other = CLU_BUF_INIT;
+	int r;
+
+	if (!own || !other)
+		return 0;
+	rg_put_leaders(rm, own, &of_own);
+	rg_put_leaders(rm, other, &of_other);
+	r = of_own.error || of_other.error ? -ENOMEM : !clu_preflight_share_name(of_own.data, of_other.data);
+	if (r > 0)
+		clu_buf_str(ret, other->service);
+	clu_buf_free(&of_own);
+	clu_buf_free(&of_other);
+	return r;
 }
 
 int lvs_cluster_other_owner(const char *name, const struct lvs_addr *address, struct clu_buf *ret, struct clu_buf *errs)
 {
-	const struct clu_node *rm, *own, *other;
+	struct clu_buf findings = CLU_BUF_INIT; /* rgmanager reports them */
 	struct clu_conf *cluster;
+	struct rg_rm *rm = NULL;
 	int r = clu_conf_load(clu_path(CLU_PATH_CONF), &cluster, errs);
 
 	if (r < 0)
 		return r;
-	rm = clu_node_child(clu_conf_root(cluster), "rm");
-	own = service_with(rm, name, NULL);
-	other = service_with(rm, NULL, address);
-	r = own && other ? share_their_node(own, other) : 1;
+	r = rg_rm_read(cluster, &rm, &findings);
 	if (r == 0)
-		clu_buf_printf(ret, "%s:%s", clu_node_name(other), clu_node_attr(other, "name"));
+		r = other_owner(rm, name, address, ret);
+	rg_rm_free(rm);
+	clu_buf_free(&findings);
 	clu_conf_unref(cluster);
-	return r < 0 ? r : !r;
+	return r;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "clu_preflight.h"
 #include "rg_rm.h"
 
 static const char *missing_type(const char *name, size_t len)
@@ -95,4 +96,14 @@ int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_no
 	mark_others(rm, &p->with, true);
 	mark_others(rm, &p->apart, false);
 	return 0;
+}
+
+void rg_put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret)
+{
+	if (ret->error || (ret->len && clu_preflight_share_name(ret->data, p->service)))
+		return;
+	clu_buf_printf(ret, "%s%s", ret->len ? "," : "", p->service);
+	for (const struct rg_ref *ref = p->with.soft ? NULL : p->with.first; ref; ref = ref->next)
+		if (rg_rm_policy(rm, ref->name))
+			rg_put_leaders(rm, rg_rm_policy(rm, ref->name), ret);
 }

@@ -111,15 +111,14 @@ void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const c
 	r->error = r->context.error ? r->context.error : r->error;
 }
 
-/* Two services share their node if a name is in the lists of both. The list begins at `begin`, and has each name once. */
-static void put_leaders(const struct rg_rm *rm, const struct rg_policy *p, size_t begin, struct clu_buf *ret)
+static void put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret)
 {
-	if (ret->len > begin && (ret->error || clu_preflight_share_name(ret->data + begin + strlen("\twith="), p->service)))
-		return;
-	clu_buf_printf(ret, ret->len > begin ? ",%s" : "\twith=%s", p->service);
-	for (const struct rg_ref *ref = p->with.soft || ret->error ? NULL : p->with.first; ref; ref = ref->next)
-		if (rg_rm_policy(rm, ref->name))
-			put_leaders(rm, rg_rm_policy(rm, ref->name), begin, ret);
+	struct clu_buf names = CLU_BUF_INIT;
+
+	rg_put_leaders(rm, p, &names);
+	clu_buf_printf(ret, "\twith=%s", clu_buf_text(&names));
+	ret->error = names.error ? names.error : ret->error;
+	clu_buf_free(&names);
 }
 
 void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const struct rg_policy *p, struct rg_inst *root)
@@ -129,7 +128,7 @@ void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const
 			continue;
 		r->with_routers = rm;
 		clu_buf_printf(&r->context, "%c", CLU_Q_ROUTER);
-		put_leaders(rm, p, r->context.len, &r->context);
+		put_leaders(rm, p, &r->context);
 		clu_preflight_end_router(rg_inst_value(i, "file"), rg_inst_value(i, "config"), &r->context);
 	}
 	r->error = r->context.error ? r->context.error : r->error;
@@ -207,7 +206,7 @@ static bool require_idle(void *ctx, const struct rg_resource *r)
 	} else if (clu_res_is(&r->res, CLU_RES_ADDRESS)) {
 		clu_buf_printf(&arguments, "address=%s", value);
 		if (w->all->with_routers)
-			put_leaders(w->all->with_routers, w->policy, arguments.len, &arguments);
+			put_leaders(w->all->with_routers, w->policy, &arguments);
 		if (w->all->with_routers && w->came_first)
 			clu_buf_printf(&w->all->context, "%c\t%s\n", CLU_Q_EARLIER_ADDRESS, clu_buf_text(&arguments));
 		add_idle(w, CLU_Q_IDLE_ADDRESS, &arguments, value, r->identity);

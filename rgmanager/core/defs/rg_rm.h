@@ -145,6 +145,8 @@ void rg_rm_index(struct rg_rm *rm); /* fills by_name */
 int rg_rm_replace(struct rg_rm *rm, struct rg_policy *policies, unsigned n); /* takes them in any case; 0 or -ENOMEM */
 /* Reads depend=, with= and apart= of a policy from its defining element, once all are indexed (rg_relation.c). 0 or -ENOMEM. */
 int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x, struct clu_buf *findings);
+/* Lists p and those on whose node with= keeps it, in the empty ret. Two services share their node if their lists share a name. */
+void rg_put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret);
 
 /* rg_roles.c */
 const char *rg_mode_name(enum rg_mode mode);

@@ -34,8 +34,7 @@ static void copy_service(struct rg *c, const struct rg_svc *s)
 	n->sync = duplicate(c, s->sync, s->sync ? sizeof(*s->sync) : 0);
 	n->obstacles = duplicate(c, s->obstacles, s->n_obstacles * sizeof(*s->obstacles));
 	n->lacks = duplicate(c, s->lacks, s->n_lacks * sizeof(*s->lacks));
-	n->start_failures = NULL;
-	n->n_start_failures = 0;
+	n->start_failures = duplicate(c, s->start_failures, s->n_start_failures * sizeof(*s->start_failures));
 }
 
 struct rg *rg_dry_free(struct rg *c)
@@ -144,7 +143,7 @@ static void forget_others(const struct rg *rg, struct rg *c, const char *svc)
 	}
 }
 
-/* Names the first service that the command leaves on a drained node, because it would fail elsewhere. */
+/* Names the first service that the command leaves on a drained node, because it would fail elsewhere or is pinned. */
 static bool stays_on_drained(const struct rg *rg, const struct rg *c, struct clu_buf *ret)
 {
 	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
@@ -152,11 +151,15 @@ static bool stays_on_drained(const struct rg *rg, const struct rg *c, struct clu
 		bool drains = rg_is_drained(&c->cluster, s->owner) && !rg_is_drained(&rg->cluster, s->owner);
 		uint32_t node = drains ? rg_only_failing_node(&c->cluster, s) : 0;
 
-		if (!node)
-			continue;
-		clu_buf_printf(ret, "%s would fail to start on %s: %s; so it stays on %s", s->name, rg_node_name(rg, node),
-			rg_move_obstacle(s, node)->why, rg_node_name(rg, s->owner));
-		return !ret->error;
+		if (node) {
+			clu_buf_printf(ret, "%s would fail to start on %s: %s; so it stays on %s", s->name, rg_node_name(rg, node),
+				rg_move_obstacle(s, node)->why, rg_node_name(rg, s->owner));
+		} else if (drains && rg_is_pinned(&c->cluster, s)) {
+			clu_buf_printf(ret, "%s would stay on %s: ", s->name, rg_node_name(rg, s->owner));
+			(void)rg_drain_holds(&c->cluster, s, ret);
+		}
+		if (ret->len)
+			return !ret->error;
 	}
 	return false;
 }

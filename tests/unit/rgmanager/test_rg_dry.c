@@ -70,6 +70,20 @@ static void a_move_takes_along_what_depends_on_it(void **state)
 	w_free(w);
 }
 
+static void a_refused_definition_keeps_the_service_where_it_is(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 3);
+	w->fail_code = 5;
+	w_fail(w, "1 validate-all picky:p");
+	w_config(w, HEAD("2") DOMAINS "<service name='web' domain='d'><picky name='p'/></service>" TAIL);
+	assert_int_equal(dry(w, 2, "relocate", WEB, 3)->code, RG_EINVAL);
+	assert_non_null(strstr(dry(w, 2, "drain", "", 1)->why, "service:web would stay on n1: its new definition was refused"));
+	assert_int_equal(w_result(w, w_op(w, 2, "relocate", WEB, 3)), RG_EINVAL);
+	w_free(w);
+}
+
 static void a_primary_fails_back_to_a_copy_that_starts(void **state)
 {
 	struct world *w = w_new(HEAD("1") DOMAINS
@@ -179,6 +193,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_move_takes_along_what_depends_on_it),
+		cmocka_unit_test(a_refused_definition_keeps_the_service_where_it_is),
 		cmocka_unit_test(a_primary_fails_back_to_a_copy_that_starts),
 		cmocka_unit_test(what_is_refused_is_refused_with_the_same_reason),
 		cmocka_unit_test(a_lost_node_keeps_services_from_starting),

@@ -95,3 +95,12 @@ def test_a_router_serves_on_when_an_update_gives_it_the_address_of_a_service(clu
     wait_for(lambda: "validate-all of lvs:lvs returned 6" in said(router, "clusvcadm", "--why", "lvs"), "the refusal")
     assert lab_conf.VIP in said(router, "ip", "-o", "address")
     assert "service:lvs: started ->" not in router.log("rgmanager.log")
+
+
+def test_a_router_is_validated_behind_a_new_address(cluster):
+    router = cluster.lab.node(cluster.wait_service().owner)
+    changed = '<ip address="%s" sleeptime="0"/><lvs name="lvs" file="/var/missing.cf"/>' % OTHER
+    router.write("/var/lvs.xml", re.sub(r"<lvs [^>]*>", changed, lab_conf.LVS_SERVICE))
+    router.run("ccs_tool", "put", "/var/lvs.xml", timeout=120)
+    wait_for(lambda: "validate-all of lvs:lvs returned 6" in said(router, "clusvcadm", "--why", "lvs"), "the refusal")
+    assert lab_conf.VIP in said(router, "ip", "-o", "address")

@@ -31,14 +31,19 @@ def test_a_start_by_hand_elsewhere_is_refused(cluster):
     assert lab_witness.current(cluster.lab, "w") == [owner.name]
 
 
-def test_the_lock_follows_a_move_by_hand_in_maintenance_mode(cluster):
+@pytest.mark.parametrize("frozen", [False, True])
+def test_the_lock_follows_a_move_by_hand_in_maintenance_mode(cluster, frozen):
     owner, other = roles(cluster)
+    if frozen:
+        owner.run("clusvcadm", "-Z", "w", timeout=60, check=True)
     owner.run("ccs_tool", "maintenance", "on", timeout=60, check=True)
     owner.run("/etc/cluster/witness-w", "stop", check=True)
     other.run("/etc/cluster/witness-w", "start", check=True)
     owner.run("ccs_tool", "maintenance", "off", timeout=60, check=True)
     cluster.wait_service("service:w", owner=other.name)
     wait_for(lambda: other.name in owner.run("dlm_tool", "holders", "rgmanager", "w").out, "the lock on the new owner")
+    if frozen:
+        owner.run("clusvcadm", "-U", "w", timeout=60, check=True)
 
 
 def test_the_lock_follows_a_move_and_a_crash(cluster):

@@ -109,6 +109,7 @@ size_t rg_definition_header(const struct rg_definition_record *r, struct clu_buf
 unsigned rg_definition_left_out(const struct clu_buf *header); /* resources that had no agent at the start */
 
 /* rg_handback.c */
+bool rg_handback_guard(struct rg *rg, struct rg_svc *s); /* true: it has planned an operation */
 void rg_keep_tree(struct rg_local *l); /* it runs here, although this daemon has not started it */
 bool rg_handback_fears_second_copy(const struct rg *rg, const struct rg_svc *s); /* its first stop here has failed */
 

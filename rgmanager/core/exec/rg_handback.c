@@ -23,9 +23,25 @@ static void settle(struct rg *rg, struct rg_local *l)
 	if (!runs_here)
 		return;
 	rg_keep_tree(l);
-	l->taken_over = l->tree && l->tree->meta->only_with;
+	l->guard_due = l->tree && l->tree->meta->only_with;
+	l->guard_tried = false;
 	for (struct rg_inst *i = l->tree; i && l->saw != RG_SAW_ALL; i = rg_inst_walk(l->tree, i))
 		rg_check_at(l, i, rg->now_ms);
+}
+
+/* The former owner drops the lock with its stop, which comes before the end of maintenance mode. */
+bool rg_handback_guard(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	bool frozen = s->flags & RG_FLAG_FROZEN;
+
+	if (!l->guard_due || !l->tree || rg->cluster.maintenance || (frozen && l->guard_tried))
+		return false;
+	l->guard_due = l->guard_tried = frozen;
+	rg_op_begin(rg, s, RG_OP_SUBTREE, s->txn);
+	rg_plan_add(&l->op.plan, l->tree, RG_STEP_RECOVER, "recover");
+	l->op.recovering = true;
+	return true;
 }
 
 void rg_handback_settle(struct rg *rg)

@@ -94,15 +94,10 @@ static void tend(struct rg *rg, struct rg_svc *s)
 	} else if (s->req_verb == RG_V_CONVALESCE && l->done_txn != s->txn) {
 		rg_op_begin(rg, s, RG_OP_CONVALESCE, s->txn);
 		rg_op_run(rg, s);
+	} else if (rg_handback_guard(rg, s)) {
+		rg_op_run(rg, s);
 	} else if (s->flags & RG_FLAG_FROZEN) {
 		return; /* left alone; a new configuration is looked at when it is unfrozen */
-	} else if (l->taken_over && l->tree) {
-		/* It takes the guard lock. The former owner has dropped that before the end of maintenance mode. */
-		l->taken_over = false;
-		rg_op_begin(rg, s, RG_OP_SUBTREE, s->txn);
-		rg_plan_add(&l->op.plan, l->tree, RG_STEP_RECOVER, "recover");
-		l->op.recovering = true;
-		rg_op_run(rg, s);
 	} else if (!rg_change_act(rg, s)) {
 		l->next_check_ms = rg_check_deadline(s);
 		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))

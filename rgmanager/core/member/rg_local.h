@@ -114,7 +114,8 @@ struct rg_local {
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
 	enum rg_settle settle;
-	bool taken_over; /* after maintenance; the agent of the service itself has not been told yet */
+	bool guard_due; /* it was taken over after maintenance, and the service's own agent has yet to take the guard lock */
+	bool guard_tried; /* ... while it is frozen. A failure is ignored then, so the unfreeze repeats that */
 	bool next_may_run; /* it was taken over after maintenance, and `next` has not been applied since */
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */

@@ -62,16 +62,36 @@ static bool gains_resources(const struct rg_local *l)
 	return false;
 }
 
-bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
+static bool gains_mountpoint(const struct rg_local *l)
 {
+	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i)) {
+		struct rg_inst *was = i->mountpoint ? l->tree : NULL;
+
+		while (was && !(was->mountpoint && !strcmp(was->mountpoint, i->mountpoint)))
+			was = rg_inst_walk(l->tree, was);
+		if (i->mountpoint && !was)
+			return true;
+	}
+	return false;
+}
+
+const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_obstacle *active = rg_active_elsewhere(s, rg->self);
+	const struct rg_obstacle *in_use = rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
 	const struct rg_local *l = s->local;
 
-	if (s->planned || !rg_active_elsewhere(s, rg->self))
-		return s->planned;
-	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
+	for (struct rg_inst *i = active ? l->next : NULL; i; i = rg_inst_walk(l->next, i))
 		if (i->exclusive && i->res_id && !rg_tree_find_resource(l->tree, i->res_id))
-			return true;
-	return false;
+			return active;
+	return in_use && gains_mountpoint(l) ? in_use : NULL;
+}
+
+bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
+	return s->planned || (me && me->answers && !me->checked && gains_mountpoint(s->local));
 }
 
 /* A lost node may have seen a start that no survivor saw. */
@@ -125,7 +145,7 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 	if (!l->change || !l->next || !l->tree)
 		return false;
 	/* It waits for the unfreeze, as the frozen service's own new definition does. */
-	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s))
+	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s) || rg_change_obstacle(rg, s))
 		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)

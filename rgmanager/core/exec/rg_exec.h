@@ -7,7 +7,8 @@
 #include "rg_machine.h"
 
 /* rg_change.c */
-bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s); /* what it gains may be active elsewhere */
+bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s); /* the checks of what it gains are under way */
+const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s); /* what they have found; or NULL */
 
 /* rg_check.c */
 uint64_t rg_first_check_due(struct rg_inst *tree); /* from the tree itself; rg_local.next_check_ms caches it */

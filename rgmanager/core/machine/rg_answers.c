@@ -7,7 +7,7 @@
  * A failover waits for no round. It uses the answers at hand, which follow the kernel's events.
  *
  * A node's answers end with its fencing. If it leaves in order, what it has last found active stays a bar: a shutdown unmounts
- * disks only later. An operator's start overrules such a bar. So does the failover of a service that ran on another node.
+ * disks only later. An operator's enable overrules such a bar. So does the failover of a service that has had the resource.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -33,7 +33,6 @@ void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s)
 
 void rg_hand_back(struct rg *rg, struct rg_svc *s)
 {
-	rg_answers_waive(&rg->cluster, s);
 	rg_v7_hand_back(&rg->cluster, s);
 	rg_plan_answers(rg, s);
 }
@@ -56,6 +55,20 @@ static bool has_identity(void *identity, const struct rg_resource *r)
 	return !strcmp(identity, r->identity);
 }
 
+static bool has_hash(void *hash, const struct rg_resource *r)
+{
+	return rg_identity_hash(r->identity) == *(uint64_t *)hash;
+}
+
+/* A node that has left gives no new answer for the new definition. */
+static void drop_former_bars(struct rg_svc *s, const struct rg_node *n, const struct rg_policy *next)
+{
+	struct rg_obstacle *o = n->answers ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
+
+	if (o && !rg_each_resource(next, has_hash, &o->resource))
+		rg_obstacles_drop(s, n->nodeid, RG_ACTIVE_THERE);
+}
+
 static bool is_gained(void *old, const struct rg_resource *r)
 {
 	return clu_res_is_exclusive(&r->res) && !(old && rg_each_resource(old, has_identity, (void *)r->identity));
@@ -70,10 +83,14 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];
 		const struct rg_policy *p = rg_rm_policy(next, s->name);
+		bool gains = rg_each_resource(p, is_gained, (void *)s->policy);
 
+		s->gains |= gains;
 		s->keeps_node = false;
 		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
-		if (p && (s->planned || s->state == RG_STOPPED || rg_each_resource(p, is_gained, (void *)s->policy)))
+		for (unsigned k = 0; k < c->n_nodes && s->n_obstacles; k++)
+			drop_former_bars(s, &c->nodes[k], p);
+		if (p && (s->planned || s->state == RG_STOPPED || gains))
 			rg_plan_answers(rg, s);
 	}
 }

@@ -114,6 +114,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_route_aim(s, target);
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
+	rg_answers_waive(&rg->cluster, s);
 	rg_hand_back(rg, s);
 	rg_svc_arm(s, true);
 }
@@ -488,8 +489,8 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 		return RG_EFROZEN;
 	}
 	if ((moves || verb == RG_V_RESTART) && rg_refusal(s)) {
-		clu_buf_str(why, "it would start by a definition that a resource has refused (clusvcadm --why); correct cluster.conf, "
-				 "or disable the service and enable it");
+		clu_buf_str(why, "it would start by a definition that a resource has refused (clusvcadm --why); correct cluster.conf. "
+				 "A disable and an enable would try that definition, and may leave the service down");
 		return RG_EINVAL;
 	}
 	if (stuck) {

@@ -508,6 +508,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	rg_sightings_advance(rg, s);
 	if (s->planned && (s->state == RG_STARTED || s->state == RG_STARTING))
 		(void)rg_answers_are_fresh(rg, s);
+	s->gains = s->gains && (s->planned || rg_active_elsewhere(s, s->owner));
 	if (s->fence_due)
 		rg_stop_failure_review(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {

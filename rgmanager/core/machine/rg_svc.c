@@ -212,6 +212,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 {
 	enum rg_state old = s->state, state;
 	uint32_t old_owner = s->owner;
+	bool has_had_all = old == RG_STARTED && !s->gains && !rg_refusal(s);
 	struct clu_buf stages = CLU_BUF_INIT;
 	va_list ap;
 
@@ -237,8 +238,9 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 		rg_start_failure_set(rg, s, owner, "");
 	if (state == RG_STARTED || state == RG_DISABLED)
 		rg_obstacles_drop(s, owner, RG_START_HAS_FAILED);
-	if (old == RG_STARTED && state != old)
+	if (has_had_all && state != old)
 		rg_answers_waive(&rg->cluster, s);
+	s->gains = s->gains && state != RG_STARTING;
 	s->round = 0;
 	s->keeps_node = false;
 	count(rg, s, -1);

@@ -81,6 +81,8 @@ uint32_t rg_place(const struct rg_rm *rm, const struct rg_policy *p, struct rg_p
 	for (unsigned i = 0; i < n; i++) {
 		struct rg_place *q = &places[i];
 
+		if (q->why == RG_HELD && rg_domain_forbids(rm, p, q->nodeid))
+			q->why = RG_OUTSIDE;
 		if (q->why != RG_FITS)
 			continue;
 		q->rating = rg_domain_rate(rm, p, online, n_online, q->nodeid, 0);

@@ -36,6 +36,8 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 		clu_buf_str(why, rg_why_not_text(RG_NOT_MEMBER));
 	else if ((q->why == RG_FITS || q->why == RG_TRIED) && rg_start_failure_at(s, nodeid))
 		clu_buf_printf(why, "its last start there failed: %s", rg_start_failure_at(s, nodeid));
+	else if (q->why == RG_FITS && rg_refusal(s))
+		clu_buf_str(why, "would start it by the definition that was refused");
 	else if (q->why == RG_FITS && rg_active_elsewhere(s, nodeid))
 		clu_buf_printf(why, "its start there waits: %s", rg_active_elsewhere(s, nodeid)->why);
 	else if (q->why == RG_FITS)

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_hash.h"
 #include "rg_report_priv.h"
 
 #define MAX_HINDRANCES 256u /* bounds message and snapshot; what is active is always sent */
@@ -65,6 +64,9 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 
 	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
+	/* A started service has its own disks mounted, so an update adds this one. */
+	if (q->answer == CLU_A_IN_USE && s && s->state == RG_STARTED && s->txn == q->txn)
+		return false;
 	if (s && !is_added(s, q) && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
 		return true;
 	return q->res_id && rg_cluster_holds(rg, q->res_id);
@@ -90,7 +92,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 
 	if (q->answer == CLU_A_ACTIVE) {
 		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE, .ability = q->digest ? RG_UNABLE : RG_ABLE };
-		ret->resource = q->res_id ? clu_fnv64(CLU_FNV64_BASIS, q->res_id, strlen(q->res_id)) : 0;
+		ret->resource = q->res_id ? rg_identity_hash(q->res_id) : 0;
 		ret->outlasts_stop = q->digest || is_added(s, q);
 		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
 			q->question == CLU_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));

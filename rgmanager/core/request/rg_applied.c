@@ -86,7 +86,7 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 		return;
 	}
 	/* A check that runs holds the change back. */
-	if (!frozen && !claim && (s->local->op.kind || s->planned) && s->local->change) {
+	if (!frozen && !claim && (s->local->op.kind || rg_change_awaits_answers(rg, s)) && s->local->change) {
 		raise_to(r, CHECKING);
 		return;
 	}

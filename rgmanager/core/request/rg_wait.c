@@ -164,7 +164,9 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 			return rg_first_stop_obstacle(s, s->init_wait.id[i]);
 	if (s->planned)
 		return NULL;
-	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->owner == rg->self && rg_change_awaits_answers(rg, s)))
+	if (s->state == RG_STARTED && s->owner == rg->self)
+		return rg_change_obstacle(rg, s);
+	if (s->state == RG_STARTING)
 		return rg_active_elsewhere(s, s->owner);
 	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
 }
@@ -177,7 +179,8 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		return false;
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
 	if (!rg_is_member(&rg->cluster, o->nodeid))
-		clu_buf_printf(&remedy->text, "start hawser.target on %s; if that node is off, disable and enable %s",
+		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if that node is off, disable and "
+					      "enable %s",
 			rg_node_name(rg, o->nodeid), s->name);
 	else if (o->kind == RG_SHARED_ADDRESS)
 		clu_buf_str(&remedy->text, CLU_PREFLIGHT_UNSHARE);
@@ -212,7 +215,7 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 		remedy_of_claim(rg, claim, remedy);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
-		remedy_of_update(remedy, "the corrected file", "");
+		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));
 	}
 	return claim || rg_refusal(s);
 }
@@ -228,8 +231,13 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (rg->cluster.maintenance && (waiting || s->noted)) {
 		if (!waiting)
 			return false;
-		clu_buf_str(wait, "the end of maintenance mode");
-		clu_remedy_add(remedy, CLU_DO_END_MAINTENANCE);
+		if (rg->cluster.maintenance == RG_MAINT_ON) {
+			clu_buf_str(wait, "the end of maintenance mode");
+			clu_remedy_add(remedy, CLU_DO_END_MAINTENANCE);
+		} else {
+			clu_buf_str(wait, "maintenance mode, which ");
+			rg_maintenance_text(&rg->cluster, wait);
+		}
 		return true;
 	}
 	if (s->noted) {

@@ -5,6 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_hash.h"
+
+uint64_t rg_identity_hash(const char *identity)
+{
+	return clu_fnv64(CLU_FNV64_BASIS, identity, strlen(identity));
+}
+
 struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind)
 {
 	for (unsigned i = 0; i < s->n_obstacles; i++)

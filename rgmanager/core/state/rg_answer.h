@@ -34,6 +34,7 @@ struct rg_obstacle {
 	char why[RG_WHY_MAX];
 };
 
+uint64_t rg_identity_hash(const char *identity);
 struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* NULL: none */
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b); /* each may be NULL */
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o); /* 0 or -ENOMEM */

@@ -97,6 +97,42 @@ static void an_added_disk_is_not_mounted_because_its_holder_shuts_down(void **st
 	w_free(w);
 }
 
+static void a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, "D");
+	w_ends(w, 2);
+	assert_int_equal(move(w, "freeze", DB, 0), RG_ESUCCESS);
+	assert_int_equal(move(w, "unfreeze", DB, 0), RG_ESUCCESS);
+	answer_all(w, NULL);
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	answer_all(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
+	/* Without the disk nothing bars it. */
+	w_config(w, HEAD("3") DOMAINS "<service name='db' domain='d'/>" TAIL);
+	answer_all(w, NULL);
+	w_expect(w, DB, RG_STARTED, 3);
+	w_free(w);
+}
+
+static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'/>" TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS "<service name='db' domain='only2'><fs name='f' mountpoint='/srv' device='/dev/sdb'/>"
+				      "</service>" TAIL);
+	answer_all(w, "v");
+	assert_false(w_logged(w, "start fs:f"));
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_non_null(strstr(w_told(w, 2, DB)->remedy, "copy its data"));
+	check_again(w, NULL);
+	assert_true(w_active(w, 2, "fs:f"));
+	w_free(w);
+}
+
 static void a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder(void **state)
 {
 	static const char *const mounts[] = { MISPLACED, "D" };
@@ -514,6 +550,8 @@ int main(void)
 		cmocka_unit_test(without_an_interval_the_members_still_say_what_is_active),
 		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
+		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
+		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
 		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
 		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),

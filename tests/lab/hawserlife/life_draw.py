@@ -31,8 +31,10 @@ def draw_shape(dice: random.Random, only: Collection[str] = ()) -> Shape:
                   proxy=dice.choice(SPELLINGS[1:]) if chance(0.5) else "none",
                   disks="ocf" if chance(0.3) else "native", addresses="ocf" if chance(0.2) else "native",
                   enabled=chance(0.5), override=chance(0.4), fstab=chance(0.4), outside=chance(0.5) * (nodes - 1) // 2)
-    # Under the last release, this database does not listen on such an address, so no site can have begun so.
-    return dataclasses.replace(shape, released=0) if shape.db == "native" and shape.addresses == "ocf" else shape
+    # No site can have begun so. Under the last release this database does not listen on such an address, and a
+    # watchdog beside a qdevice is refused.
+    is_new = (shape.db, shape.addresses) == ("native", "ocf") or (shape.quorum, shape.fencing) == ("qnetd", "watchdog")
+    return dataclasses.replace(shape, released=0) if is_new else shape
 
 
 class Drawing:

@@ -16,7 +16,7 @@
 
 struct rg_effect *rg_rehearsal_find(const struct rg_rehearsal *r, const char *name)
 {
-	struct rg_effect *const *found = tfind(name, &r->index, rg_svc_compare);
+	struct rg_effect *const *found = tfind(name, &r->index, rg_name_compare);
 
 	return found ? *found : NULL;
 }
@@ -25,7 +25,7 @@ static void set_name(struct rg_rehearsal *r, struct rg_effect *e, const char *na
 {
 	snprintf(e->name, sizeof(e->name), "%s", name);
 	snprintf(e->pool, sizeof(e->pool), "%s", name);
-	if (!tsearch(e->name, &r->index, rg_svc_compare))
+	if (!tsearch(e->name, &r->index, rg_name_compare))
 		r->error = -ENOMEM;
 }
 
@@ -55,7 +55,7 @@ static struct rg_effect *effect_of(struct rg_rehearsal *r, const char *name)
 void rg_rehearsal_free(struct rg_rehearsal *r)
 {
 	for (unsigned i = 0; i < r->n; i++)
-		(void)tdelete(r->list[i]->name, &r->index, rg_svc_compare);
+		(void)tdelete(r->list[i]->name, &r->index, rg_name_compare);
 	for (unsigned i = 0; i < r->n; i++) {
 		clu_buf_free(&r->list[i]->why);
 		clu_buf_free(&r->list[i]->stops);
@@ -90,7 +90,7 @@ static void see_rename(struct rg_rehearsal *r, const char *old, const char *name
 
 	if (!e)
 		return;
-	(void)tdelete(e->name, &r->index, rg_svc_compare);
+	(void)tdelete(e->name, &r->index, rg_name_compare);
 	snprintf(e->former, sizeof(e->former), "%s", old);
 	set_name(r, e, name);
 }

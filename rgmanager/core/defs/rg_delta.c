@@ -10,11 +10,6 @@ enum difference { EQUAL,
 	RECONFIG_ONLY,
 	DIFFERENT };
 
-static bool same_text(const char *a, const char *b)
-{
-	return a == b || (a && b && !strcmp(a, b));
-}
-
 /* No resource needs a restart for these: the service's name, and the attributes that only rgmanager reads. */
 static bool is_live(const struct rg_inst *i, unsigned k, bool was_set)
 {
@@ -23,7 +18,7 @@ static bool is_live(const struct rg_inst *i, unsigned k, bool was_set)
 	const struct rg_meta_param *p = &i->meta->params[k];
 
 	if (i->parent)
-		return !was_set && !i->values[k].own && same_text(p->inherit, "service%name");
+		return !was_set && !i->values[k].own && rg_same_text(p->inherit, "service%name");
 	for (size_t n = 0; n < sizeof(of_service) / sizeof(*of_service) && !strcmp(i->meta->type, "service"); n++)
 		if (!strcmp(p->name, of_service[n]))
 			return true;
@@ -40,7 +35,7 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 {
 	enum difference d = EQUAL;
 
-	if (!a->mode != !b->mode || !same_text(a->ocf_name, b->ocf_name))
+	if (!a->mode != !b->mode || !rg_same_text(a->ocf_name, b->ocf_name))
 		return DIFFERENT;
 	for (unsigned k = 0; k < b->meta->n_params; k++) {
 		const struct rg_value *new = &b->values[k];
@@ -49,7 +44,7 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 		for (unsigned j = 0; j < a->meta->n_params; j++)
 			if (a->values[j].own && !strcmp(a->values[j].name, new->name))
 				old = a->values[j].value;
-		if (same_text(old, new->own ? new->value : NULL) && same_text(rg_inst_value(a, new->name), new->value))
+		if (rg_same_text(old, new->own ? new->value : NULL) && rg_same_text(rg_inst_value(a, new->name), new->value))
 			continue;
 		if (is_live(b, k, old != NULL))
 			continue;
@@ -111,26 +106,10 @@ static void keep_state(const struct rg_inst *old, struct rg_inst *now)
 	now->restarted_ms = old->restarted_ms;
 }
 
-/* What was switched off stays so, and all that is new below it, until somebody asks for it (clusvcadm -c, a new start). */
-static void stay_off(struct rg_inst *now)
-{
-	for (struct rg_inst *i = now; i; i = rg_inst_walk(now, i))
-		i->state = RG_I_DISABLED;
-}
-
-static bool has_resource(struct rg_inst *tree, const char *res_id)
-{
-	struct rg_inst *i = tree;
-
-	while (i && !same_text(i->res_id, res_id))
-		i = rg_inst_walk(tree, i);
-	return i;
-}
-
 static bool has_addresses_of(struct rg_inst *tree, struct rg_inst *other)
 {
 	for (struct rg_inst *i = other; i; i = rg_inst_walk(other, i))
-		if (i->address && !has_resource(tree, i->res_id))
+		if (i->address && !rg_tree_find_resource(tree, i->res_id))
 			return false;
 	return true;
 }
@@ -143,7 +122,7 @@ struct change {
 static bool starts_before(const struct rg_plan *order, const char *identity, const struct rg_inst *server)
 {
 	for (unsigned k = 0; k < order->n && order->steps[k].inst != server; k++)
-		if (same_text(order->steps[k].inst->res_id, identity))
+		if (rg_same_text(order->steps[k].inst->res_id, identity))
 			return true;
 	return false;
 }
@@ -211,8 +190,9 @@ static void walk(struct rg_inst *now, bool *any)
 	for (struct rg_inst *n = now->child; n; n = n->next) {
 		struct rg_inst *was = n->twin, *o = was && !was->need_stop ? was : NULL;
 
+		/* What was switched off stays so, and all that is new below it, until clusvcadm -c or a new start. */
 		if (!o && (now->state == RG_I_DISABLED || (was && was->state == RG_I_DISABLED))) {
-			stay_off(n);
+			rg_tree_set_state(n, RG_I_DISABLED);
 			*any = true;
 			continue;
 		}
@@ -311,7 +291,7 @@ bool rg_delta_keep_names(struct rg_inst *now)
 		for (unsigned k = 0; was && was->meta == i->meta && k < i->meta->n_params; k++) {
 			char *name = was->values[k].value;
 
-			if (!is_live(i, k, was->values[k].own) || same_text(name, i->values[k].value))
+			if (!is_live(i, k, was->values[k].own) || rg_same_text(name, i->values[k].value))
 				continue;
 			was->values[k].value = i->values[k].value;
 			i->values[k].value = name;
@@ -333,7 +313,7 @@ static int take_settings(struct rg_inst *i, const struct rg_inst *from)
 		const char *value = rg_inst_value(from, i->values[k].name);
 		char *copy;
 
-		if (same_text(value, i->values[k].value) || !concerns_later_actions(i, k))
+		if (rg_same_text(value, i->values[k].value) || !concerns_later_actions(i, k))
 			continue;
 		copy = value ? strdup(value) : NULL;
 		if (value && !copy)
@@ -350,7 +330,7 @@ int rg_delta_take_settings(struct rg_inst *old, struct rg_inst *now)
 		struct rg_inst *same = now;
 
 		while (same && (same->key_hash != i->key_hash || strcmp(same->key, i->key) != 0 || same->type != i->type ||
-				       !same_text(same->res_id, i->res_id)))
+				       !rg_same_text(same->res_id, i->res_id)))
 			same = rg_inst_walk(now, same);
 		if (same && take_settings(i, same) < 0)
 			return -ENOMEM;
@@ -373,7 +353,7 @@ static bool is_in_place(struct rg_inst *old, const struct rg_inst *i)
 {
 	const struct rg_inst *was = i->identity ? rg_tree_find_identity(old, i->identity) : NULL;
 
-	return was && was->state == RG_I_STARTED && same_text(was->mountpoint, i->mountpoint);
+	return was && was->state == RG_I_STARTED && rg_same_text(was->mountpoint, i->mountpoint);
 }
 
 void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *now)

@@ -19,10 +19,8 @@ static unsigned nodes_of(const struct rg_rm *rm, const struct rg_policy *p, uint
 	unsigned n_nodes = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES), n = 0;
 
 	for (unsigned i = 0; i < n_nodes; i++) {
-		bool allowed = !d || !d->restricted;
+		bool allowed = !d || !d->restricted || rg_domain_find(d, nodes[i].nodeid);
 
-		for (unsigned k = 0; d && k < d->n_nodes; k++)
-			allowed = allowed || d->nodes[k].nodeid == nodes[i].nodeid;
 		for (unsigned k = 0; k < n; k++)
 			allowed = allowed && ret[k] != nodes[i].nodeid;
 		if (allowed && nodes[i].nodeid)
@@ -74,11 +72,8 @@ static unsigned count_policies(struct rg_rm *rm, struct clu_buf *findings)
 /* COMPAT: depend= without a type has no effect on a single service. */
 static const struct rg_policy *needed_instances(const struct rg_rm *rm, const struct rg_ref *ref)
 {
-	char name[2 * RG_NAME_MAX];
-	const struct rg_policy *needed;
+	const struct rg_policy *needed = rg_rm_related(rm, ref->name);
 
-	snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
-	needed = rg_rm_policy(rm, name);
 	return needed && needed->instances && !needed->node ? needed : NULL;
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rg_meta.h"
+#include "rg_rm.h"
 
 _Static_assert(RG_NPROBES <= 32, "a node has one bit for each probe");
 
@@ -49,15 +50,10 @@ enum rg_probe_id rg_probe_find(const char *name)
 	return RG_NPROBES;
 }
 
-static bool same_text(const char *a, const char *b)
-{
-	return a && b ? !strcmp(a, b) : a == b;
-}
-
 bool rg_probe_same(const struct rg_probe *a, const struct rg_probe *b)
 {
 	for (unsigned i = 0; i < RG_PROBE_ARGS; i++)
-		if (!same_text(a->args[i], b->args[i]))
+		if (!rg_same_text(a->args[i], b->args[i]))
 			return false;
-	return same_text(a->helper, b->helper) && a->interval_s == b->interval_s;
+	return rg_same_text(a->helper, b->helper) && a->interval_s == b->interval_s;
 }

@@ -25,7 +25,7 @@ static struct rg_ref *ref_new(struct rg_rm *rm, const char *type, const char *na
 	return ref;
 }
 
-static bool is_a_name(const struct rg_rm *rm, const char *value)
+const struct rg_policy *rg_rm_related(const struct rg_rm *rm, const char *value)
 {
 	char name[2 * RG_NAME_MAX];
 
@@ -56,18 +56,13 @@ static int read_relation(struct rg_rm *rm, const struct clu_node *x, const char 
 	ret->first = ref_new(rm, strcmp(attr, "depend") ? missing_type(value, strlen(value)) : "", value, strlen(value));
 	if (!ret->first)
 		return -ENOMEM;
-	count = is_a_name(rm, value) ? 0 : clu_related_count(value);
+	count = rg_rm_related(rm, value) ? 0 : clu_related_count(value);
 	if (count > CLU_MAX_RELATED)
 		clu_buf_printf(findings, "%s:%d: %s= names more than %d services, and is read as one name: shorten the list\n",
 			clu_node_file(x), clu_node_line(x), attr, CLU_MAX_RELATED);
 	if (!count || count > CLU_MAX_RELATED)
 		return 0;
 	return split(rm, value, &ret->first);
-}
-
-static bool is_soft(const char *mode)
-{
-	return mode && !strcmp(mode, "soft");
 }
 
 static void mark_others(struct rg_rm *rm, const struct rg_relation *r, bool follows)
@@ -88,9 +83,9 @@ int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_no
 	if (read_relation(rm, x, "depend", &p->depend, findings) < 0 || read_relation(rm, x, "with", &p->with, findings) < 0 ||
 		read_relation(rm, x, "apart", &p->apart, findings) < 0)
 		return -ENOMEM;
-	p->depend.soft = is_soft(clu_node_attr(x, "depend_mode"));
-	p->with.soft = is_soft(clu_node_attr(x, "with_mode"));
-	p->apart.soft = is_soft(clu_node_attr(x, "apart_mode"));
+	p->depend.soft = rg_same_text(clu_node_attr(x, "depend_mode"), "soft");
+	p->with.soft = rg_same_text(clu_node_attr(x, "with_mode"), "soft");
+	p->apart.soft = rg_same_text(clu_node_attr(x, "apart_mode"), "soft");
 	p->related = p->depend.first || p->with.first || p->apart.first || p->instances;
 	rm->colocated = rm->colocated || p->with.first || p->apart.first;
 	mark_others(rm, &p->with, true);

@@ -21,6 +21,11 @@ static void finding(struct clu_buf *b, const struct clu_node *n, const char *wha
 	clu_buf_printf(b, "%s:%d: %s \"%s\"%s\n", clu_node_file(n), clu_node_line(n), what, arg, rest);
 }
 
+bool rg_same_text(const char *a, const char *b)
+{
+	return a && b ? !strcmp(a, b) : a == b;
+}
+
 static unsigned elements(const struct clu_node *n, const char *name)
 {
 	unsigned k = 0;
@@ -35,7 +40,7 @@ static const char *why_no_id(const struct clu_conf *conf, const char *name)
 	const struct clu_node *list = clu_node_child(clu_conf_root(conf), "clusternodes");
 
 	for (const struct clu_node *c = clu_node_child(list, "clusternode"); c; c = clu_node_next(c, "clusternode"))
-		if (clu_node_attr(c, "name") && !strcmp(clu_node_attr(c, "name"), name))
+		if (rg_same_text(clu_node_attr(c, "name"), name))
 			return " has no nodeid in its <clusternode>: \"ccs_tool addnodeids\" gives each node one";
 	return " is no cluster node: add it or correct the name";
 }
@@ -48,7 +53,6 @@ static void read_domain_nodes(const struct clu_conf *conf, const struct clu_node
 		c = clu_node_next(c, "failoverdomainnode")) {
 		const char *name = clu_node_attr(c, "name"), *prio = clu_node_attr(c, "priority");
 		struct rg_domain_node *n = &d->nodes[d->n_nodes];
-		bool twice = false;
 		long p;
 
 		if (!name || d->n_nodes == CLU_MAX_NODES)
@@ -56,9 +60,7 @@ static void read_domain_nodes(const struct clu_conf *conf, const struct clu_node
 		n->nodeid = clu_conf_node_id(conf, name);
 		if (!n->nodeid)
 			finding(findings, c, "failover domain node", name, why_no_id(conf, name));
-		for (unsigned i = 0; i < d->n_nodes && n->nodeid; i++)
-			twice = twice || d->nodes[i].nodeid == n->nodeid;
-		if (twice) {
+		if (n->nodeid && rg_domain_find(d, n->nodeid)) {
 			finding(findings, c, "failover domain node", name, " is listed twice: the second one is left out");
 			continue;
 		}
@@ -135,12 +137,9 @@ static const struct clu_node *definition(const struct rg_defs *defs, const struc
 
 	if (!ref)
 		return c;
-	for (const struct clu_node *d = clu_node_child(res, clu_node_name(c)); d; d = clu_node_next(d, clu_node_name(c))) {
-		const char *name = clu_node_attr(d, "name");
-
-		if (name && !strcmp(name, ref))
+	for (const struct clu_node *d = clu_node_child(res, clu_node_name(c)); d; d = clu_node_next(d, clu_node_name(c)))
+		if (rg_same_text(clu_node_attr(d, "name"), ref))
 			return d;
-	}
 	return NULL;
 }
 
@@ -234,7 +233,7 @@ static void read_capacities(struct rg_rm *rm, struct clu_buf *findings)
 	}
 }
 
-static int by_text(const void *a, const void *b)
+int rg_name_compare(const void *a, const void *b)
 {
 	return strcmp(a, b);
 }
@@ -259,7 +258,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 		return 0;
 	}
 	snprintf(p->name, sizeof(p->name), "%s:%s", clu_node_name(c), name);
-	known = tsearch(p->name, names, by_text);
+	known = tsearch(p->name, names, rg_name_compare);
 	if (!known)
 		return -ENOMEM;
 	if (*known != p->name) {
@@ -271,8 +270,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->restricted = domain && domain->restricted;
 	if (*p->domain && !domain)
 		finding(findings, c, "failover domain", p->domain, " does not exist: the service may run everywhere");
-	v = clu_node_attr(d, "on_stop_failure");
-	p->stop_failure_fences = v && !strcmp(v, "fence");
+	p->stop_failure_fences = rg_same_text(clu_node_attr(d, "on_stop_failure"), "fence");
 	memcpy(p->service, p->name, sizeof(p->service));
 	p->instances = read_instances(c, d, findings);
 	if (p->instances && clu_instances_obstacle(c, false)) {
@@ -432,6 +430,14 @@ const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name)
 	for (unsigned i = 0; i < rm->n_domains; i++)
 		if (!strcasecmp(rm->domains[i].name, name))
 			return &rm->domains[i];
+	return NULL;
+}
+
+const struct rg_domain_node *rg_domain_find(const struct rg_domain *d, uint32_t nodeid)
+{
+	for (unsigned i = 0; d && i < d->n_nodes; i++)
+		if (d->nodes[i].nodeid == nodeid)
+			return &d->nodes[i];
 	return NULL;
 }
 

@@ -155,12 +155,17 @@ int rg_roles_split(struct rg_rm *rm, struct clu_buf *findings); /* a part of rg_
 void rg_role_name(const char *service, enum rg_role role, char ret[RG_NAME_MAX]); /* from the name in either role */
 
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
+const struct rg_policy *rg_rm_related(const struct rg_rm *rm, const char *value); /* a name without a type is a service's */
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */
+const struct rg_domain_node *rg_domain_find(const struct rg_domain *d, uint32_t nodeid); /* NULL: none; d may be NULL */
 
 /* Does cluster.conf name a fence device for this node? */
 bool rg_may_be_storage(const char *type); /* of a resource; any <ocf> may be */
 bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid);
 /* Do these nodes have quorum by the votes in cluster.conf? A quorum disk or device is taken to vote for them. */
 bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n);
+
+bool rg_same_text(const char *a, const char *b); /* each may be NULL, which equals only NULL */
+int rg_name_compare(const void *a, const void *b); /* for tsearch(3) */
 
 #endif

@@ -130,6 +130,29 @@ struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity
 	return i;
 }
 
+struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id)
+{
+	struct rg_inst *i = root;
+
+	while (i && !rg_same_text(i->res_id, res_id))
+		i = rg_inst_walk(root, i);
+	return i;
+}
+
+bool rg_tree_includes(struct rg_inst *root, struct rg_inst *other)
+{
+	for (struct rg_inst *i = other; i; i = rg_inst_walk(other, i))
+		if (i->identity && !rg_tree_find_identity(root, i->identity))
+			return false;
+	return true;
+}
+
+void rg_tree_set_state(struct rg_inst *root, enum rg_inst_state state)
+{
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
+		i->state = state;
+}
+
 const char *rg_inst_value(const struct rg_inst *i, const char *param)
 {
 	for (unsigned k = 0; k < i->meta->n_params; k++)
@@ -291,13 +314,6 @@ static void read_place_attrs(struct rg_inst *i, const struct clu_node *x)
 	}
 }
 
-static bool value_is(const struct clu_node *d, const char *param, const char *want)
-{
-	const char *v = clu_node_attr(d, param);
-
-	return v && !strcmp(v, want);
-}
-
 /* Defined in <resources>: the primary parameter equals, or failing that one that is unique and required. */
 static const struct clu_node *find_definition(const struct build *b, const struct rg_meta *m, const char *ref)
 {
@@ -311,7 +327,8 @@ static const struct clu_node *find_definition(const struct build *b, const struc
 			for (unsigned k = 0; k < m->n_params; k++) {
 				const struct rg_meta_param *p = &m->params[k];
 
-				if ((pass ? p->unique && p->required : p->primary) && value_is(d, p->name, ref))
+				if ((pass ? p->unique && p->required : p->primary) &&
+					rg_same_text(clu_node_attr(d, p->name), ref))
 					return d;
 			}
 	return NULL;

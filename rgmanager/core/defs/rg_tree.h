@@ -118,6 +118,9 @@ static inline const char *rg_check_action(const struct rg_inst *i)
 
 struct rg_inst *rg_independent_part(struct rg_inst *i);	/* the nearest independent subtree around it; NULL: none */
 struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity);	/* NULL: none; root may be NULL */
+struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id);	/* the same, by res_id */
+bool rg_tree_includes(struct rg_inst *root, struct rg_inst *other);	/* each identity of the other tree; each may be NULL */
+void rg_tree_set_state(struct rg_inst *root, enum rg_inst_state state);	/* of root and all below it */
 const char *rg_inst_value(const struct rg_inst *i, const char *param);
 
 /* Index of the action, -1 when the agent does not have it (it then counts as done). */

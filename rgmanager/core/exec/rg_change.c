@@ -54,14 +54,6 @@ void rg_change_validated(struct rg *rg, struct rg_svc *s)
 		rg->error = -ENOMEM;
 }
 
-static bool gains_resources(const struct rg_local *l)
-{
-	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
-		if (i->identity && !rg_tree_find_identity(l->tree, i->identity))
-			return true;
-	return false;
-}
-
 static bool gains_mountpoint(const struct rg_local *l)
 {
 	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i)) {
@@ -99,7 +91,7 @@ static bool must_wait(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	return (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && gains_resources(s->local);
+	return (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && !rg_tree_includes(s->local->tree, s->local->next);
 }
 
 /* Other services may run on top of anything but an independent subtree. */

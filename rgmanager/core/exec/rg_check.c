@@ -66,12 +66,6 @@ bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 	return op->kind != RG_OP_NONE;
 }
 
-static void switch_off(struct rg_inst *part)
-{
-	for (struct rg_inst *i = part; i; i = rg_inst_walk(part, i))
-		i->state = RG_I_DISABLED;
-}
-
 /* Restarts the part in place, or stops and switches it off. */
 static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, bool restart)
 {
@@ -147,7 +141,7 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 		rg_window_add(&part->restarts, rg->now_ms);
 	if (part->independent == RG_NON_CRITICAL && (exceeded || !part->restarts.max)) {
 		recover_part(rg, s, part, false);
-		switch_off(part);
+		rg_tree_set_state(part, RG_I_DISABLED);
 		return;
 	}
 	if (pause_part(rg, s, part, i))

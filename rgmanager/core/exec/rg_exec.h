@@ -66,7 +66,6 @@ void rg_resume(struct rg *rg); /* at the START event */
 bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perhaps, by an earlier daemon of this boot */
 
 /* rg_share.c */
-struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id); /* NULL: none; root may be NULL */
 bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */

@@ -35,21 +35,13 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 		rg_look_later(rg);
 }
 
-static bool has_all_resources(struct rg_inst *tree, struct rg_inst *of)
-{
-	for (struct rg_inst *i = of; i; i = rg_inst_walk(of, i))
-		if (i->identity && !rg_tree_find_identity(tree, i->identity))
-			return false;
-	return true;
-}
-
 /* Its first stop has failed, and the new tree would not stop all of that. A corrected definition replaces the old one. */
 static bool loses_unstopped(const struct rg *rg, const struct rg_svc *s, struct rg_inst *next)
 {
 	const struct rg_local *l = s->local;
 
 	return l->init_failed && !l->active && !l->excused && !l->tree_has_gaps &&
-	       rg_ledger_has(s, rg->self, RG_UNATTENDED) && !has_all_resources(next, l->tree);
+	       rg_ledger_has(s, rg->self, RG_UNATTENDED) && !rg_tree_includes(next, l->tree);
 }
 
 static void renew_resumed(const struct rg *rg, struct rg_svc *s, struct rg_inst *next)
@@ -102,13 +94,13 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->change = RG_CHANGE_NONE;
-	} else if (!held || (l->tree_has_gaps && (!l->tree || (!l->active && has_all_resources(tree, l->tree))))) {
+	} else if (!held || (l->tree_has_gaps && (!l->tree || (!l->active && rg_tree_includes(tree, l->tree))))) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->change = RG_CHANGE_NONE;
 		l->tree_has_gaps = gaps.n_agents != 0;
-		for (struct rg_inst *i = tree; i && l->active; i = rg_inst_walk(tree, i))
-			i->state = RG_I_STARTED;
+		if (l->active)
+			rg_tree_set_state(tree, RG_I_STARTED);
 	} else {
 		l->next = tree;
 		l->runs_without = gaps.n_agents;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "rg_exec_priv.h"
+#include "rg_require.h"
 
 /*
  * Does the instance need the resource to stay? One whose stop runs does not any more, so of two that end at once the later
@@ -33,9 +34,7 @@ static bool may_hold(const struct rg_svc *s, const struct rg_inst *asker)
 
 static bool same_value(const struct rg_inst *a, const struct rg_inst *b, const char *param)
 {
-	const char *x = rg_inst_value(a, param), *y = rg_inst_value(b, param);
-
-	return x && y ? !strcmp(x, y) : x == y;
+	return rg_same_text(rg_inst_value(a, param), rg_inst_value(b, param));
 }
 
 static bool same_source(const struct rg_inst *a, const struct rg_inst *b)
@@ -178,15 +177,6 @@ bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const s
 	return may_be_claimed_disk(rg, own, i);
 }
 
-struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id)
-{
-	struct rg_inst *i = root;
-
-	while (i && !(i->res_id && !strcmp(i->res_id, res_id)))
-		i = rg_inst_walk(root, i);
-	return i;
-}
-
 /* A script, and any agent that the model does not know, may do something else for each service. */
 static bool is_one_thing(const struct rg_inst *a, const struct rg_inst *b)
 {
@@ -213,7 +203,7 @@ bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct 
 {
 	/* The other agents of mounts count the users themselves. */
 	if (i->mountpoint || i->device)
-		return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && rg_other_users(rg, i);
+		return rg_is_ocf_element(i) && rg_other_users(rg, i);
 	for (unsigned k = is_one_thing(i, i) ? rg->cluster.n_svcs : 0; k--;) {
 		const struct rg_svc *o = rg->cluster.svcs[k];
 		struct rg_inst *tree = o != own && (rg_may_hold_tree(o->local) || may_hold(o, i)) ? o->local->tree : NULL;

@@ -425,11 +425,6 @@ static void op_service(struct rg *rg, struct rg_svc *s, enum rg_verb verb, uint3
 
 /* ---- the services that a name stands for ---- */
 
-static bool is_at_rest(const struct rg_svc *s)
-{
-	return !rg_state_active(s->state) && s->state != RG_FAILED;
-}
-
 /* Each is enabled also if it cannot start now: its node may be off, or enough others may run. */
 static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from, const Hawser__RgMessage *m)
 {
@@ -437,7 +432,7 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 	bool starts[RG_MAX_NODES], any = false;
 
 	for (unsigned i = 0; i < t->n; i++) {
-		if (!is_at_rest(list[i]))
+		if (!rg_is_at_rest(list[i]))
 			continue;
 		rg_decide(rg, list[i], &list[i]->decision.disabled, false, m);
 		rg_route_begin(list[i], RG_W_RECOVER);
@@ -448,8 +443,8 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 		rg_svc_arm(list[i], true);
 	}
 	for (unsigned i = 0; i < t->n; i++) {
-		starts[i] = is_at_rest(list[i]) && rg_choose(&rg->cluster, list[i], NULL, NULL);
-		any = any || starts[i] || !is_at_rest(list[i]);
+		starts[i] = rg_is_at_rest(list[i]) && rg_choose(&rg->cluster, list[i], NULL, NULL);
+		any = any || starts[i] || !rg_is_at_rest(list[i]);
 	}
 	for (unsigned i = 0; i < t->n; i++) {
 		struct clu_buf why_not = CLU_BUF_INIT;
@@ -457,7 +452,7 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 
 		if (starts[i]) {
 			hold(rg, list[i], from, m);
-		} else if (!is_at_rest(list[i])) {
+		} else if (!rg_is_at_rest(list[i])) {
 			op_enable(rg, list[i], from, m);
 		} else {
 			rg_route_clear(list[i]);

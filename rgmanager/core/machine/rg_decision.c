@@ -94,7 +94,7 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_decision *d = &s->decision;
 
-	if (rg_state_active(s->state) || s->state == RG_FAILED || s->moving || (!d->disabled.on && !d->frozen.on))
+	if (!rg_is_at_rest(s) || s->moving || (!d->disabled.on && !d->frozen.on))
 		return false;
 	if (s->state == RG_DISABLED && !d->frozen.on)
 		return true;

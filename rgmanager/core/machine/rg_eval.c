@@ -375,12 +375,9 @@ static void move_back_when_answered(struct rg *rg, struct rg_svc *s, uint32_t no
 static bool is_next_best(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_domain *d = s->policy ? rg_rm_domain(c->rm, s->policy->domain) : NULL;
-	struct clu_buf unused = CLU_BUF_INIT;
-	bool is = d && !d->nofailback && rg_has(c, RG_F_ANSWERS) && rg_start_failure_at(s, rg_better_node(c, s, NULL)) &&
-		  rg_better_explain(c->rm, s->policy, nodeid, s->owner, &unused);
 
-	clu_buf_free(&unused);
-	return is;
+	return d && !d->nofailback && rg_has(c, RG_F_ANSWERS) && rg_start_failure_at(s, rg_better_node(c, s, NULL)) &&
+	       rg_domain_prefers(d, nodeid, s->owner);
 }
 
 /* Moves it to the node if that is a better place than its owner. */

@@ -20,9 +20,8 @@ static void nobody_stays(struct rg *rg, const struct rg_node *last)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
-		const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
-		if (rg_is_left_alone(s) && owner && owner->present)
+		if (rg_is_left_alone(s) && rg_is_member(&rg->cluster, s->owner))
 			rg_svc_stop(rg, s, RG_W_RELOCATE, "it is frozen, but no rgmanager is left that would know where "
 							  "it runs");
 	}

@@ -55,7 +55,7 @@ static void freeze(struct rg *rg, struct rg_svc *s)
 {
 	if (s->state == RG_STARTED) {
 		rg_svc_set_frozen(s, true);
-	} else if (!s->gone && !rg_state_active(s->state) && s->state != RG_FAILED) {
+	} else if (!s->gone && rg_is_at_rest(s)) {
 		(void)rg_decision_holds(rg, s);
 		rg_svc_set_frozen(s, true);
 		if (rg_guest_unchecked_on(s))
@@ -137,9 +137,8 @@ static void stop_removed(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
-		const struct rg_node *owner = s->gone && s->state == RG_STARTED ? rg_node_find(&rg->cluster, s->owner) : NULL;
 
-		if (owner && owner->present)
+		if (s->gone && s->state == RG_STARTED && rg_is_member(&rg->cluster, s->owner))
 			rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
 	}
 }

@@ -28,12 +28,11 @@ static void quorum_lost(struct rg *rg)
 
 void rg_count_quorum(struct rg *rg)
 {
-	bool yes = false, no = false, open = false;
+	bool yes = rg_quorum_is_confirmed(&rg->cluster), no = false, open = false;
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		const struct rg_node *n = &rg->cluster.nodes[i];
 
-		yes = yes || (n->present && n->quorum == 2);
 		no = no || (n->present && n->quorum == 1);
 		open = open || (n->present && n->confirmed && !n->quorum);
 	}

@@ -15,14 +15,6 @@ static bool was_to_start_again(const struct rg_svc *s)
 	       (s->want == RG_W_RESTART || s->want == RG_W_RELOCATE || s->want == RG_W_RECOVER || s->want == RG_W_LATER);
 }
 
-static bool runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < c->n_svcs; i++)
-		if (rg_is_left_alone(c->svcs[i]) && c->svcs[i]->owner == nodeid)
-			return true;
-	return false;
-}
-
 /* NULL: the node is to be fenced. */
 static const char *why_not_fenced(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
@@ -40,7 +32,7 @@ static const char *why_not_fenced(const struct rg_cluster *c, const struct rg_sv
 		return s->failures > 1 ? "it has not run stably since its last failure" : "the node is leaving";
 	if (!rg_rm_has_fencing(c->rm, nodeid))
 		return "the node has no fence device";
-	if (runs_frozen_service(c, nodeid))
+	if (rg_runs_frozen_service(c, nodeid))
 		return "a frozen service runs there";
 	return rg_why_no_standby(c, s, nodeid);
 }

@@ -88,7 +88,7 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 	}
 	if (s)
 		memcpy(s->name, name, strnlen(name, sizeof(s->name) - 1));
-	if (!s || !list || !tsearch(s->name, &rg->cluster.by_name, rg_svc_compare)) {
+	if (!s || !list || !tsearch(s->name, &rg->cluster.by_name, rg_name_compare)) {
 		free(both);
 		rg->error = -ENOMEM;
 		return NULL;
@@ -103,7 +103,7 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 static void set_name(struct rg *rg, struct rg_svc *s, const char *name)
 {
 	snprintf(s->name, sizeof(s->name), "%s", name);
-	if (!tsearch(s->name, &rg->cluster.by_name, rg_svc_compare))
+	if (!tsearch(s->name, &rg->cluster.by_name, rg_name_compare))
 		rg->error = -ENOMEM;
 }
 
@@ -111,9 +111,9 @@ void rg_svc_rename(struct rg *rg, struct rg_svc *s, const char *name)
 {
 	struct rg_svc *namesake = rg_svc_find(&rg->cluster, name);
 
-	(void)tdelete(s->name, &rg->cluster.by_name, rg_svc_compare);
+	(void)tdelete(s->name, &rg->cluster.by_name, rg_name_compare);
 	if (namesake) {
-		(void)tdelete(name, &rg->cluster.by_name, rg_svc_compare);
+		(void)tdelete(name, &rg->cluster.by_name, rg_name_compare);
 		set_name(rg, namesake, s->name);
 	}
 	set_name(rg, s, name);
@@ -142,7 +142,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 			rg->cluster.n_svcs--;
 			break;
 		}
-	(void)tdelete(s->name, &rg->cluster.by_name, rg_svc_compare);
+	(void)tdelete(s->name, &rg->cluster.by_name, rg_name_compare);
 	count(rg, s, -1);
 	rg_plan_free(&s->local->op.plan);
 	rg_tree_free(s->local->tree);

@@ -126,7 +126,7 @@ bool rg_is_bound_for(const struct rg_cluster *c, const struct rg_svc *o, uint32_
 	if (!rg_wants_to_start(o) || !rg_is_wanted(o) || rg_is_paused(c, o) || !rg_depend_met(c, o) ||
 		rg_claim_against(c, o, nodeid))
 		return false;
-	return (rg_target_fits(c, o) ? o->target : rg_choose(c, o, NULL, NULL)) == nodeid;
+	return rg_next_node(c, o) == nodeid;
 }
 
 bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what)

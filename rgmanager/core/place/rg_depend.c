@@ -281,7 +281,7 @@ const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struc
 	uint32_t nodeid = s->owner ? s->owner : rg_last_place(c, s);
 	const struct rg_svc *o;
 
-	for (unsigned at = 0; (rg_state_active(s->state) || s->state == RG_FAILED) && (o = rg_next_to_stop_first(c, s, &at));)
+	for (unsigned at = 0; !rg_is_at_rest(s) && (o = rg_next_to_stop_first(c, s, &at));)
 		if (o->state == RG_FAILED && rg_ledger_has(o, nodeid, RG_UNATTENDED))
 			return o;
 	return NULL;

@@ -3,14 +3,6 @@
 
 #include <limits.h>
 
-static const struct rg_domain_node *domain_node(const struct rg_domain *d, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < d->n_nodes; i++)
-		if (d->nodes[i].nodeid == nodeid)
-			return &d->nodes[i];
-	return NULL;
-}
-
 static bool is_online(const uint32_t *online, unsigned n, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < n; i++)
@@ -42,7 +34,7 @@ enum rg_rating rg_domain_rate(const struct rg_rm *rm, const struct rg_policy *p,
 			if (rg_domain_rank(&d->nodes[i]) < lowest)
 				lowest = rg_domain_rank(&d->nodes[i]);
 		}
-	me = domain_node(d, nodeid);
+	me = rg_domain_find(d, nodeid);
 	if (!me)
 		return d->restricted ? RG_ILLEGAL : some ? RG_GOOD : RG_BEST;
 	if (rg_domain_rank(me) > lowest) {
@@ -58,7 +50,14 @@ enum rg_rating rg_domain_rate(const struct rg_rm *rm, const struct rg_policy *p,
 
 bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32_t nodeid)
 {
-	return p->restricted && !domain_node(rg_rm_domain(rm, p->domain), nodeid);
+	return p->restricted && !rg_domain_find(rg_rm_domain(rm, p->domain), nodeid);
+}
+
+bool rg_domain_prefers(const struct rg_domain *d, uint32_t better, uint32_t worse)
+{
+	const struct rg_domain_node *b = rg_domain_find(d, better), *w = rg_domain_find(d, worse);
+
+	return b && (!w || (d->ordered && rg_domain_rank(b) < rg_domain_rank(w)));
 }
 
 /* Of two equal places the lower node id: the one that was looked at before. */

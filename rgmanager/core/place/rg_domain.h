@@ -64,6 +64,7 @@ enum rg_rating rg_domain_rate(const struct rg_rm *rm, const struct rg_policy *p,
 
 /* Is the node outside of the service's restricted failover domain? */
 bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32_t nodeid);
+bool rg_domain_prefers(const struct rg_domain *d, uint32_t better, uint32_t worse);	/* d may be NULL */
 
 /*
  * The node to start on, 0 when there is none; places[].rating and .why say why.

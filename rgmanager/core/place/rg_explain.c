@@ -10,14 +10,6 @@ struct place_set {
 	unsigned n;
 };
 
-static const struct rg_domain_node *in_domain(const struct rg_domain *d, uint32_t nodeid)
-{
-	for (unsigned i = 0; d && i < d->n_nodes; i++)
-		if (d->nodes[i].nodeid == nodeid)
-			return &d->nodes[i];
-	return NULL;
-}
-
 static void name(const struct place_set *s, uint32_t nodeid, struct clu_buf *ret)
 {
 	const char *text = clu_conf_node_name(s->rm->conf, nodeid);
@@ -43,7 +35,7 @@ static void behind(const struct place_set *s, struct clu_buf *ret)
 
 	for (unsigned i = 0; i < s->n; i++) {
 		const struct rg_place *q = &s->places[i];
-		const struct rg_domain_node *n = in_domain(s->d, q->nodeid);
+		const struct rg_domain_node *n = rg_domain_find(s->d, q->nodeid);
 
 		if (q->why != RG_FITS || q->rating >= s->chosen->rating)
 			continue;
@@ -61,7 +53,7 @@ static void behind(const struct place_set *s, struct clu_buf *ret)
 
 static void by_domain(const struct place_set *s, struct clu_buf *ret)
 {
-	const struct rg_domain_node *me = in_domain(s->d, s->chosen->nodeid);
+	const struct rg_domain_node *me = rg_domain_find(s->d, s->chosen->nodeid);
 
 	if (!s->d) {
 		clu_buf_str(ret, "it has no failover domain");
@@ -155,9 +147,9 @@ bool rg_better_explain(const struct rg_rm *rm, const struct rg_policy *p, uint32
 	struct clu_buf *ret)
 {
 	struct place_set s = { .rm = rm, .p = p, .d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL };
-	const struct rg_domain_node *b = in_domain(s.d, better), *w = in_domain(s.d, worse);
+	const struct rg_domain_node *b = rg_domain_find(s.d, better), *w = rg_domain_find(s.d, worse);
 
-	if (!b || (w && (!s.d->ordered || rg_domain_rank(b) >= rg_domain_rank(w))))
+	if (!rg_domain_prefers(s.d, better, worse))
 		return false;
 	name(&s, better, ret);
 	if (w) {

@@ -63,10 +63,8 @@ void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct 
 static bool leaves_too(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid)
 {
 	const struct rg_domain *d = rg_rm_domain(c->rm, o->policy->domain);
-	struct clu_buf unused = CLU_BUF_INIT;
-	bool fails_back = d && !d->nofailback && rg_better_explain(c->rm, o->policy, nodeid, o->owner, &unused);
+	bool fails_back = d && !d->nofailback && rg_domain_prefers(d, nodeid, o->owner);
 
-	clu_buf_free(&unused);
 	if (o->req_verb || rg_is_pinned(c, o) || !rg_could_run(c, o, nodeid) || rg_move_obstacle(o, nodeid))
 		return false;
 	return fails_back || rg_is_drained(c, o->owner) || rg_is_avoided(rg_node_find(c, o->owner)) ||

@@ -6,11 +6,6 @@
 #include "clu_instances.h"
 #include "rg_rules_priv.h"
 
-static bool may_be_active(const struct rg_svc *s)
-{
-	return rg_state_active(s->state) || s->state == RG_FAILED;
-}
-
 static bool is_sibling(const struct rg_svc *s, const struct rg_svc *other)
 {
 	return other->policy && other->policy->node && other->policy->xml == s->policy->xml;
@@ -19,7 +14,7 @@ static bool is_sibling(const struct rg_svc *s, const struct rg_svc *other)
 /* A removed service of the same name: the single one that s replaces, or an instance. */
 static bool is_former(const struct rg_svc *s, const struct rg_svc *other)
 {
-	return other->gone && may_be_active(other) && clu_instances_akin(s->name, other->name);
+	return other->gone && !rg_is_at_rest(other) && clu_instances_akin(s->name, other->name);
 }
 
 /* A service that s depends on, whose instance on that node is not started; NULL: none. or_starting: that is enough. */
@@ -63,12 +58,9 @@ struct merit {
 
 static int64_t domain_rank(const struct rg_cluster *c, const struct rg_policy *p)
 {
-	const struct rg_domain *d = *p->domain ? rg_rm_domain(c->rm, p->domain) : NULL;
+	const struct rg_domain_node *n = rg_domain_find(rg_rm_domain(c->rm, p->domain), p->node);
 
-	for (unsigned i = 0; d && i < d->n_nodes; i++)
-		if (d->nodes[i].nodeid == p->node)
-			return rg_domain_rank(&d->nodes[i]);
-	return INT64_MAX;
+	return n ? rg_domain_rank(n) : INT64_MAX;
 }
 
 static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
@@ -111,7 +103,7 @@ static unsigned count_active(const struct rg_cluster *c, const struct rg_svc *s)
 	unsigned n = 0;
 
 	for (unsigned i = 0; i < c->n_svcs; i++)
-		n += c->svcs[i] != s && ((is_sibling(s, c->svcs[i]) && may_be_active(c->svcs[i])) || is_former(s, c->svcs[i]));
+		n += c->svcs[i] != s && ((is_sibling(s, c->svcs[i]) && !rg_is_at_rest(c->svcs[i])) || is_former(s, c->svcs[i]));
 	return n;
 }
 

@@ -343,13 +343,11 @@ uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, stru
 {
 	struct rg_place places[RG_MAX_NODES];
 	unsigned n = rg_places(c, s, places);
-	struct clu_buf rule = CLU_BUF_INIT;
 	uint32_t best = s->owner;
 
 	for (unsigned i = 0; i < n; i++)
-		if (places[i].why == RG_FITS && rg_better_explain(c->rm, s->policy, places[i].nodeid, best, &rule))
+		if (places[i].why == RG_FITS && rg_domain_prefers(rg_rm_domain(c->rm, s->policy->domain), places[i].nodeid, best))
 			best = places[i].nodeid;
-	clu_buf_free(&rule);
 	if (best == s->owner)
 		return 0;
 	if (why)

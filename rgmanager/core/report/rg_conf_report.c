@@ -15,17 +15,10 @@ void rg_on_config(struct rg *rg, const struct clu_config *c)
 }
 
 /* What a node brings to a working group may be a file that nobody agreed on. If it is agreed, the donor sends it. */
-static bool is_left_to_donor(const struct rg *rg)
-{
-	const struct rg_node *donor = rg->conf_donor ? rg_node_find(&rg->cluster, rg->conf_donor) : NULL;
-
-	return donor && donor->present;
-}
-
 static bool conf_is_due(const struct rg *rg)
 {
 	return rg->admitted && rg->conf && clu_conf_version(rg->conf) > rg->cluster.version &&
-	       clu_conf_version(rg->conf) != rg->conf_sent && !is_left_to_donor(rg);
+	       clu_conf_version(rg->conf) != rg->conf_sent && !rg_is_member(&rg->cluster, rg->conf_donor);
 }
 
 uint64_t rg_conf_deadline(const struct rg *rg)

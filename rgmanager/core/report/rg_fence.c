@@ -28,14 +28,6 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	rg_note_silence(rg);
 }
 
-const Hawser__FencedVictim *rg_victim(const struct rg *rg, uint32_t nodeid)
-{
-	for (size_t i = 0; rg->fence && i < rg->fence->n_victims; i++)
-		if (rg->fence->victims[i]->nodeid == nodeid)
-			return rg->fence->victims[i];
-	return NULL;
-}
-
 bool rg_fence_is_behind(const struct rg *rg)
 {
 	uint64_t seq = rg->fence->quorum_seq;
@@ -97,8 +89,6 @@ static void ask_fence(struct rg *rg, const struct rg_node *n)
 /* Nobody looks after its services, and none that is placed there would be started. */
 static void hangs(struct rg *rg, const struct rg_node *n)
 {
-	if (clu_lost_victim(rg->fence, n->nodeid))
-		return;
 	rg_note_node(rg, CLU_ERR, "rg.hangs", n->nodeid, "member", "hangs", "its rgmanager has sent no heartbeat for 30 s");
 	clu_out_fence(rg->out, n->nodeid, "its rgmanager hangs, and nobody looks after its services");
 }
@@ -121,6 +111,8 @@ void rg_ask_fence_due(struct rg *rg)
 			!rg->local_quorate || (rg->quorum_waits.n && !rg_hangs(rg, n)))
 			continue;
 		rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+		if (clu_lost_victim(rg->fence, n->nodeid))
+			continue;
 		if (rg_hangs(rg, n)) {
 			hangs(rg, n);
 			continue;
@@ -131,8 +123,7 @@ void rg_ask_fence_due(struct rg *rg)
 		 */
 		if (n->present && rg->fence && rg->fence->n_victims)
 			continue;
-		if (!clu_lost_victim(rg->fence, n->nodeid))
-			ask_fence(rg, n);
+		ask_fence(rg, n);
 	}
 }
 

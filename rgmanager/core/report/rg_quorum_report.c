@@ -69,7 +69,7 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
  */
 void rg_follow_eviction(struct rg *rg)
 {
-	const Hawser__FencedVictim *v = rg_victim(rg, rg->self);
+	const Hawser__FencedVictim *v = clu_lost_victim(rg->fence, rg->self);
 	bool awaits_stop = v && !*v->remedy; /* every other victim needs a fencing or an operator */
 
 	if (awaits_stop == rg->evicted || (awaits_stop && !rg_takes_part(rg_node_find(&rg->cluster, rg->self))))

@@ -32,7 +32,6 @@ void rg_say_failback(struct rg *rg);
 
 /* rg_fence.c */
 void rg_on_fenced(struct rg *rg, const struct clu_peer *p);
-const Hawser__FencedVictim *rg_victim(const struct rg *rg, uint32_t nodeid); /* by the news of fenced; NULL: it is none */
 void rg_say_fenced(struct rg *rg);
 void rg_ask_fence_due(struct rg *rg);
 uint64_t rg_ask_fence_deadline(const struct rg *rg);

@@ -45,7 +45,7 @@ static enum shown implied(const struct rg_svc *s)
 {
 	if (s->state == RG_STARTED)
 		return s->flags & RG_FLAG_PARTIAL ? UNKNOWN : STARTED;
-	return rg_state_active(s->state) || s->state == RG_FAILED ? UNKNOWN : STOPPED;
+	return rg_is_at_rest(s) ? STOPPED : UNKNOWN;
 }
 
 static bool speaks_for(const struct rg *rg, const struct rg_svc *s)

@@ -121,14 +121,6 @@ static bool leaves_untold_leftover(const struct rg *rg)
 	return false;
 }
 
-static bool leaves_frozen(const struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self)
-			return true;
-	return false;
-}
-
 /* false: a member that stays has not written it down yet; ret_stays: there is one at all. */
 static bool all_have_kept(const struct rg *rg, bool *ret_stays)
 {
@@ -161,7 +153,7 @@ static bool others_know(struct rg *rg)
 		rg->keep_by_ms = rg->now_ms + RG_KEEP_MS;
 	if (stays && !all && rg->now_ms < rg->keep_by_ms)
 		return false;
-	if (rg->kept.n || !leaves_frozen(rg))
+	if (rg->kept.n || !rg_runs_frozen_service(&rg->cluster, rg->self))
 		return true;
 	if (!rg->stop_asked) {
 		m.stops_frozen = true;

@@ -132,12 +132,10 @@ bool rg_sync_file_stored(struct rg *rg, const struct clu_stored *st)
 static void say(struct rg *rg, const struct rg_svc *s, enum rg_sync_code code, const struct rg_sync_record *r,
 	const struct rg_position *at)
 {
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage m = rg_message(RG_M_SYNC, s);
 	Hawser__RgSyncRecord record;
 	Hawser__RgPosition position;
 
-	m.kind = RG_M_SYNC;
-	m.svc = (char *)s->name;
 	m.code = code;
 	if (r) {
 		rg_sync_record_save(r, "", &record);

@@ -144,8 +144,7 @@ static void follow_conf(struct rg *rg, struct clu_conf *conf)
 		struct rg_svc *s = c->svcs[i];
 		const struct tracked *newest = tracker->list;
 
-		if (conf && s->policy && rg_belongs_on(c, s, rg->self) && !rg_domain_forbids(c->rm, s->policy, rg->self) &&
-			add_service(tracker, s, before) < 0)
+		if (conf && rg_may_inherit(c, s, rg->self) && add_service(tracker, s, before) < 0)
 			rg->error = -ENOMEM;
 		if (before && tracker->list == newest)
 			rg_set_tracked(rg, s, RG_ABLE, 0, "");

@@ -57,12 +57,9 @@ static bool has_room(struct report *r)
 
 static bool same_values(const struct rg_inst *a, const struct rg_inst *b)
 {
-	for (unsigned k = 0; k < b->meta->n_params; k++) {
-		const char *old = rg_inst_value(a, b->values[k].name), *now = b->values[k].value;
-
-		if (old && now ? strcmp(old, now) != 0 : old != now)
+	for (unsigned k = 0; k < b->meta->n_params; k++)
+		if (!rg_same_text(rg_inst_value(a, b->values[k].name), b->values[k].value))
 			return false;
-	}
 	return true;
 }
 
@@ -246,11 +243,10 @@ static void add_service(const struct rg *rg, const struct rg_svc *s, bool under_
 void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool under_way)
 {
 	static const char *const names[] = { [DONE] = "done", [APPLYING] = "applying", [CHECKING] = "checking" };
-	Hawser__RgMessage question = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage question = rg_message(RG_M_APPLIED, NULL);
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	struct report r = { .progress = DONE };
 
-	question.kind = RG_M_APPLIED;
 	question.code = QUESTION;
 	if (!rg->applied)
 		rg->applied = calloc(RG_MAX_NODES, sizeof(*rg->applied));

@@ -99,11 +99,10 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 
 	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
 		struct rg_svc *s = c->cluster.svcs[i];
-		const struct rg_node *owner = rg_node_find(&c->cluster, s->owner);
 		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
 		m.code = outcome(rg, s);
-		if (m.code == RG_NOUTCOMES || !owner || !owner->present)
+		if (m.code == RG_NOUTCOMES || !rg_is_member(&c->cluster, s->owner))
 			continue;
 		m.txn = s->txn;
 		if (m.code == RG_O_RUN_REFUSED)
@@ -215,17 +214,15 @@ void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)
 struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid)
 {
 	const struct clu_member_left left = { nodeid, CLU_LEFT_NODE };
-	Hawser__RgMessage quorum = HAWSER__RG_MESSAGE__INIT, fenced = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgMessage quorum = rg_message(RG_M_QUORUM, NULL), fenced = rg_message(RG_M_FENCED, NULL);
 	struct rg *c = copy_new(rg);
 
 	if (!c)
 		return NULL;
 	rg_on_view(c, &(struct clu_view){ .left = &left, .n_left = 1 });
 	rg_evaluate(c);
-	quorum.kind = RG_M_QUORUM;
 	quorum.number = c->cluster.view_no;
 	quorum.quorate = true;
-	fenced.kind = RG_M_FENCED;
 	fenced.nodeid = nodeid;
 	fenced.number = rg_node_find(&c->cluster, nodeid)->fence_seq + 1;
 	fenced.how = (char *)"agent";

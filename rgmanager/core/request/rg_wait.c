@@ -32,7 +32,7 @@ static bool waits_for_look(const struct rg *rg, const struct rg_svc *s, struct c
 
 static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_remedy *remedy)
 {
-	const Hawser__FencedVictim *v = rg_victim(rg, nodeid);
+	const Hawser__FencedVictim *v = clu_lost_victim(rg->fence, nodeid);
 
 	clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, nodeid));
 	if (v && *v->why)
@@ -49,12 +49,11 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_re
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		const struct rg_node *n = &rg->cluster.nodes[i];
-		const Hawser__FencedVictim *v = rg_victim(rg, n->nodeid);
 
 		if (!n->lost)
 			continue;
 		/* It is back, and says by itself when nothing runs there any more. */
-		if (n->present && !v) {
+		if (n->present && !clu_lost_victim(rg->fence, n->nodeid)) {
 			clu_buf_printf(wait, "%s%s to confirm that its services are stopped", wait->len ? "; " : "",
 				rg_node_name(rg, n->nodeid));
 			continue;
@@ -244,7 +243,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		waits_for_word(rg, s, wait, remedy);
 		return true;
 	}
-	if (s->fence_at && (rg_is_to_be_fenced(&rg->cluster, s->fence_at) || rg_victim(rg, s->fence_at))) {
+	if (s->fence_at && (rg_is_to_be_fenced(&rg->cluster, s->fence_at) || clu_lost_victim(rg->fence, s->fence_at))) {
 		waits_for_victim(rg, s->fence_at, wait, remedy);
 		return true;
 	}

@@ -24,6 +24,14 @@ bool rg_is_to_be_fenced(const struct rg_cluster *c, uint32_t nodeid)
 	return false;
 }
 
+bool rg_runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (rg_is_left_alone(c->svcs[i]) && c->svcs[i]->owner == nodeid)
+			return true;
+	return false;
+}
+
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid)
 {
 	const char *name = nodeid && c->rm ? clu_conf_node_name(c->rm->conf, nodeid) : NULL;
@@ -124,14 +132,9 @@ bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid)
 
 _Static_assert(offsetof(struct rg_svc, name) == 0, "a service is found by the address of its name");
 
-int rg_svc_compare(const void *a, const void *b)
-{
-	return strcmp(a, b);
-}
-
 struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name)
 {
-	void *found = tfind(name, &c->by_name, rg_svc_compare);
+	void *found = tfind(name, &c->by_name, rg_name_compare);
 
 	return found ? *(struct rg_svc **)found : NULL;
 }

@@ -193,6 +193,7 @@ struct rg_cluster {
 bool rg_has(const struct rg_cluster *c, enum rg_feature f); /* do all members have this rule? */
 bool rg_is_paused(const struct rg_cluster *c, const struct rg_svc *s); /* before its restart */
 bool rg_is_to_be_fenced(const struct rg_cluster *c, uint32_t nodeid); /* for a stop that has failed there */
+bool rg_runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid);
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
 struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_is_member(const struct rg_cluster *c, uint32_t nodeid);
@@ -220,6 +221,12 @@ struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
 struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely); /* tries that index first */
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);
+/* Neither active nor failed. */
+static inline bool rg_is_at_rest(const struct rg_svc *s)
+{
+	return !rg_state_active(s->state) && s->state != RG_FAILED;
+}
+
 /* Failed, or on its way from there to disabled. */
 static inline bool rg_is_failed(const struct rg_svc *s)
 {
@@ -236,8 +243,6 @@ static inline uint32_t rg_guest_unchecked_on(const struct rg_svc *s)
 {
 	return s->look && !(s->look & RG_LOOK_AT_ALL) ? rg_ledger_first(s, 1u << RG_UNCHECKED, 0) : 0;
 }
-
-int rg_svc_compare(const void *a, const void *b); /* the order of by_name */
 
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */

@@ -50,9 +50,8 @@ static const struct rg_svc *busy_service(const struct rg_cluster *c)
 {
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
-		const struct rg_node *owner = rg_node_find(c, s->owner);
 
-		if (owner && owner->present && (s->state != RG_STARTED || s->req_verb))
+		if (rg_is_member(c, s->owner) && (s->state != RG_STARTED || s->req_verb))
 			return s;
 	}
 	return NULL;

@@ -23,9 +23,6 @@
 		F(gains)
 #define SERVICE_SETS(F) F(tried), F(init_wait), F(late)
 
-#define SAVE_SET(name) dst->name = (uint32_t *)src->name.id, dst->n_##name = src->name.n
-#define LOAD_SET(name) ids_load(&dst->name, src->name, src->n_##name)
-
 /* ---- saving ---- */
 
 static void node_save(const struct rg_node *src, struct clu_buf *ret)
@@ -50,7 +47,7 @@ static void svc_save(const struct rg *rg, const struct rg_svc *src, struct rg_to
 	struct rg_v7_places places;
 
 	SERVICE_FIELDS(RG_COPY_FIELD);
-	SERVICE_SETS(SAVE_SET);
+	SERVICE_SETS(RG_SAVE_SET);
 	dst->name = (char *)src->name;
 	dst->why = (char *)src->why;
 	dst->home = rg_wire_home(src);
@@ -120,13 +117,6 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 
 /* ---- loading ---- */
 
-static void ids_load(struct rg_ids *ids, const uint32_t *from, size_t n)
-{
-	ids->n = 0;
-	for (size_t i = 0; i < n; i++)
-		rg_ids_add(ids, from[i]);
-}
-
 static void needs_load(struct rg_svc *s, enum rg_need first, char *const *names, size_t n)
 {
 	for (size_t i = 0; i < CLU_MAX_RELATED; i++)
@@ -152,7 +142,7 @@ static void svc_load(struct rg *rg, struct rg_svc *dst, const Hawser__RgServiceS
 	struct rg_holdings *h = &dst->holdings;
 
 	SERVICE_FIELDS(RG_COPY_FIELD);
-	SERVICE_SETS(LOAD_SET);
+	SERVICE_SETS(RG_LOAD_SET);
 	dst->state = src->state >= RG_STOPPED && src->state <= RG_DISABLED ? dst->state : RG_STOPPED;
 	dst->req_verb = src->req_verb < RG_NVERBS ? dst->req_verb : RG_V_NONE;
 	dst->req_asked = src->asked;

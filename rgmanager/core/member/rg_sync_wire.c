@@ -5,51 +5,36 @@
 #include <stdio.h>
 #include <string.h>
 
-static struct rg_ids ids_of(const uint32_t *list, size_t n)
-{
-	struct rg_ids ids = { 0 };
+#include "clu_pb.h"
 
-	while (n--)
-		rg_ids_add(&ids, *list++);
-	return ids;
+/* What has the same name and meaning in the state and in a message. */
+#define RECORD_FIELDS(F) F(lineage), F(serial), F(epoch), F(primary), F(floor), F(async), F(accepted)
+#define RECORD_SETS(F) F(set), F(former)
+#define POSITION_FIELDS(F) F(txn), F(data), F(offset), F(restarts), F(epoch), F(complete), F(joining_serial)
+#define POSITION_SETS(F) F(streaming), F(joining)
+#define COPY_FIELDS(F) F(nodeid), F(told), F(has_record), F(answered), F(stored), F(disk_fails), F(proven)
+#define SYNC_FIELDS(F)                                                                                           \
+	F(confirmed), F(witnessed), F(in_force), F(lost_are_off), F(rewrite), F(drop), F(elected_txn), F(floor), \
+		F(floor_moves), F(n_copies)
+
+void rg_sync_record_save(const struct rg_sync_record *src, const char *svc, Hawser__RgSyncRecord *dst)
+{
+	hawser__rg_sync_record__init(dst);
+	RECORD_FIELDS(RG_COPY_FIELD);
+	RECORD_SETS(RG_SAVE_SET);
+	dst->svc = (char *)svc;
+	dst->identity = (char *)src->identity;
 }
 
-void rg_sync_record_save(const struct rg_sync_record *r, const char *svc, Hawser__RgSyncRecord *ret)
+struct rg_sync_record rg_sync_record_load(const Hawser__RgSyncRecord *src)
 {
-	hawser__rg_sync_record__init(ret);
-	ret->svc = (char *)svc;
-	ret->lineage = r->lineage;
-	ret->serial = r->serial;
-	ret->epoch = r->epoch;
-	ret->primary = r->primary;
-	ret->set = (uint32_t *)r->set.id;
-	ret->n_set = r->set.n;
-	ret->former = (uint32_t *)r->former.id;
-	ret->n_former = r->former.n;
-	ret->identity = (char *)r->identity;
-	ret->floor = r->floor;
-	ret->async = r->async;
-	ret->accepted = r->accepted;
-}
+	struct rg_sync_record r = { 0 }, *dst = &r;
 
-struct rg_sync_record rg_sync_record_load(const Hawser__RgSyncRecord *m)
-{
-	struct rg_sync_record r = { 0 };
-
-	if (!m)
+	if (!src)
 		return r;
-	r = (struct rg_sync_record){
-		.lineage = m->lineage,
-		.serial = m->serial,
-		.epoch = m->epoch,
-		.primary = m->primary,
-		.set = ids_of(m->set, m->n_set),
-		.former = ids_of(m->former, m->n_former),
-		.floor = m->floor,
-		.async = m->async,
-		.accepted = m->accepted,
-	};
-	snprintf(r.identity, sizeof(r.identity), "%s", m->identity);
+	RECORD_FIELDS(RG_COPY_FIELD);
+	RECORD_SETS(RG_LOAD_SET);
+	snprintf(r.identity, sizeof(r.identity), "%s", src->identity);
 	return r;
 }
 
@@ -59,48 +44,31 @@ bool rg_sync_record_equal(const struct rg_sync_record *a, const struct rg_sync_r
 	       rg_ids_equal(&a->set, &b->set) && rg_ids_equal(&a->former, &b->former);
 }
 
-void rg_position_save(const struct rg_position *at, Hawser__RgPosition *ret)
+void rg_position_save(const struct rg_position *src, Hawser__RgPosition *dst)
 {
-	hawser__rg_position__init(ret);
-	ret->txn = at->txn;
-	ret->data = at->data;
-	ret->identity = (char *)at->identity;
-	ret->offset = at->offset;
-	ret->warning = (char *)at->warning;
-	ret->error = (char *)at->error;
-	ret->restarts = at->restarts;
-	ret->epoch = at->epoch;
-	ret->streaming = (uint32_t *)at->streaming.id;
-	ret->lag = (uint64_t *)at->lag;
-	ret->n_streaming = ret->n_lag = at->streaming.n;
-	ret->complete = at->complete;
-	ret->joining = (uint32_t *)at->joining.id;
-	ret->n_joining = at->joining.n;
-	ret->joining_serial = at->joining_serial;
+	hawser__rg_position__init(dst);
+	POSITION_FIELDS(RG_COPY_FIELD);
+	POSITION_SETS(RG_SAVE_SET);
+	dst->identity = (char *)src->identity;
+	dst->warning = (char *)src->warning;
+	dst->error = (char *)src->error;
+	dst->lag = (uint64_t *)src->lag;
+	dst->n_lag = src->streaming.n;
 }
 
-struct rg_position rg_position_load(const Hawser__RgPosition *m)
+struct rg_position rg_position_load(const Hawser__RgPosition *src)
 {
-	struct rg_position at = { 0 };
+	struct rg_position at = { 0 }, *dst = &at;
 
-	if (!m || m->data >= RG_NDATA || m->n_lag != m->n_streaming)
+	if (!src || src->data >= RG_NDATA || src->n_lag != src->n_streaming)
 		return at;
-	at = (struct rg_position){
-		.txn = m->txn,
-		.data = m->data,
-		.offset = m->offset,
-		.epoch = m->epoch,
-		.streaming = ids_of(m->streaming, m->n_streaming),
-		.restarts = m->restarts,
-		.complete = m->complete,
-		.joining = ids_of(m->joining, m->n_joining),
-		.joining_serial = m->joining_serial,
-	};
+	POSITION_FIELDS(RG_COPY_FIELD);
+	POSITION_SETS(RG_LOAD_SET);
 	for (unsigned i = 0; i < at.streaming.n; i++)
-		at.lag[i] = m->lag[i];
-	snprintf(at.identity, sizeof(at.identity), "%s", m->identity);
-	snprintf(at.warning, sizeof(at.warning), "%s", m->warning);
-	snprintf(at.error, sizeof(at.error), "%s", m->error);
+		at.lag[i] = src->lag[i];
+	snprintf(at.identity, sizeof(at.identity), "%s", src->identity);
+	snprintf(at.warning, sizeof(at.warning), "%s", src->warning);
+	snprintf(at.error, sizeof(at.error), "%s", src->error);
 	return at;
 }
 
@@ -115,14 +83,7 @@ bool rg_position_equal(const struct rg_position *a, const struct rg_position *b)
 
 void rg_syncs_append(struct clu_buf *b, Hawser__RgSync *one)
 {
-	Hawser__RgSyncs all = HAWSER__RG_SYNCS__INIT;
-	void *room;
-
-	all.n_list = 1;
-	all.list = &one;
-	room = clu_buf_grow(b, hawser__rg_syncs__get_packed_size(&all));
-	if (room)
-		hawser__rg_syncs__pack(&all, room);
+	clu_pb_add(b, CLU_PB_FIELD(rg_syncs, list), &one->base, NULL);
 }
 
 void rg_sync_record_append(struct clu_buf *b, const struct rg_sync_record *r, const char *svc)
@@ -135,39 +96,28 @@ void rg_sync_record_append(struct clu_buf *b, const struct rg_sync_record *r, co
 	rg_syncs_append(b, &one);
 }
 
-static void sync_save(const struct rg_svc *s, struct clu_buf *ret)
+static void copy_save(const struct rg_copy *src, Hawser__RgPosition *at, Hawser__RgCopy *dst)
 {
-	const struct rg_sync *y = s->sync;
-	Hawser__RgSync m = HAWSER__RG_SYNC__INIT;
+	hawser__rg_copy__init(dst);
+	COPY_FIELDS(RG_COPY_FIELD);
+	rg_position_save(&src->at, at);
+	dst->at = at;
+}
+
+static void sync_save(const struct rg_sync *src, const char *svc, struct clu_buf *ret)
+{
+	Hawser__RgSync m = HAWSER__RG_SYNC__INIT, *dst = &m;
 	Hawser__RgCopy copies[RG_MAX_NODES], *list[RG_MAX_NODES];
 	Hawser__RgPosition positions[RG_MAX_NODES];
 	Hawser__RgSyncRecord record;
 
-	rg_sync_record_save(&y->record, s->name, &record);
+	SYNC_FIELDS(RG_COPY_FIELD);
+	rg_sync_record_save(&src->record, svc, &record);
 	m.record = &record;
-	m.confirmed = y->confirmed;
-	m.witnessed = y->witnessed;
-	m.in_force = y->in_force;
-	m.lost_are_off = y->lost_are_off;
-	m.rewrite = y->rewrite;
-	m.drop = y->drop;
-	m.elected_txn = y->elected_txn;
-	m.floor = y->floor;
-	m.floor_moves = y->floor_moves;
 	m.copies = list;
-	m.n_copies = y->n_copies;
-	for (unsigned i = 0; i < y->n_copies; i++) {
+	for (unsigned i = 0; i < src->n_copies; i++) {
 		list[i] = &copies[i];
-		hawser__rg_copy__init(list[i]);
-		rg_position_save(&y->copies[i].at, &positions[i]);
-		copies[i].at = &positions[i];
-		copies[i].nodeid = y->copies[i].nodeid;
-		copies[i].told = y->copies[i].told;
-		copies[i].has_record = y->copies[i].has_record;
-		copies[i].answered = y->copies[i].answered;
-		copies[i].stored = y->copies[i].stored;
-		copies[i].disk_fails = y->copies[i].disk_fails;
-		copies[i].proven = y->copies[i].proven;
+		copy_save(&src->copies[i], &positions[i], list[i]);
 	}
 	rg_syncs_append(ret, &m);
 }
@@ -176,43 +126,27 @@ int rg_syncs_save(const struct rg_cluster *c, struct clu_buf *ret)
 {
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		if (c->svcs[i]->sync)
-			sync_save(c->svcs[i], ret);
+			sync_save(c->svcs[i]->sync, c->svcs[i]->name, ret);
 	return ret->error;
 }
 
-static int sync_load(struct rg_cluster *c, const Hawser__RgSync *m)
+static void copy_load(struct rg_copy *dst, const Hawser__RgCopy *src)
 {
-	struct rg_svc *s = m->record ? rg_svc_find(c, m->record->svc) : NULL;
+	COPY_FIELDS(RG_COPY_FIELD);
+	dst->at = rg_position_load(src->at);
+}
 
-	if (!s || !s->sync || m->n_copies > RG_MAX_NODES)
+static int sync_load(struct rg_cluster *c, const Hawser__RgSync *src)
+{
+	struct rg_svc *s = src->record ? rg_svc_find(c, src->record->svc) : NULL;
+	struct rg_sync *dst = s ? s->sync : NULL;
+
+	if (!dst || src->n_copies > RG_MAX_NODES)
 		return -EBADMSG;
-	*s->sync = (struct rg_sync){
-		.record = rg_sync_record_load(m->record),
-		.confirmed = m->confirmed,
-		.witnessed = m->witnessed,
-		.in_force = m->in_force,
-		.lost_are_off = m->lost_are_off,
-		.rewrite = m->rewrite,
-		.drop = m->drop,
-		.elected_txn = m->elected_txn,
-		.floor = m->floor,
-		.floor_moves = m->floor_moves,
-		.n_copies = (unsigned)m->n_copies,
-	};
-	for (size_t i = 0; i < m->n_copies; i++) {
-		const Hawser__RgCopy *o = m->copies[i];
-
-		s->sync->copies[i] = (struct rg_copy){
-			.nodeid = o->nodeid,
-			.told = o->told,
-			.has_record = o->has_record,
-			.answered = o->answered,
-			.stored = o->stored,
-			.disk_fails = o->disk_fails,
-			.proven = o->proven,
-			.at = rg_position_load(o->at),
-		};
-	}
+	*dst = (struct rg_sync){ .record = rg_sync_record_load(src->record) };
+	SYNC_FIELDS(RG_COPY_FIELD);
+	for (size_t i = 0; i < src->n_copies; i++)
+		copy_load(&dst->copies[i], src->copies[i]);
 	return 0;
 }
 

@@ -86,6 +86,5 @@ void rg_uptime_load(struct rg_uptime *dst, const Hawser__RgUptime *src, uint64_t
 	dst->ms[RG_T_UP] = src->up_ms;
 	dst->ms[RG_T_DOWN] = src->down_ms;
 	dst->ms[RG_T_PLANNED] = src->planned_ms;
-	for (size_t i = 0; i < src->n_ran_on; i++)
-		rg_ids_add(&dst->ran_on, src->ran_on[i]);
+	RG_LOAD_SET(ran_on);
 }

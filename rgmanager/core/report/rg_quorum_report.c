@@ -56,9 +56,7 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 	rg->quorum_known = true;
 	rg->ring_quorate = q->quorate;
 	rg->quorum_ring = q->ring;
-	rg->up.n = 0;
-	for (unsigned i = 0; i < q->n_nodes; i++)
-		rg_ids_add(&rg->up, q->nodes[i]);
+	rg->up = rg_ids_of(q->nodes, q->n_nodes);
 	rg_check_quorum_waits(rg);
 	follow_quorum(rg);
 }

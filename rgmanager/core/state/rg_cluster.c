@@ -103,6 +103,15 @@ void rg_ids_add(struct rg_ids *s, uint32_t id)
 		s->id[s->n++] = id;
 }
 
+struct rg_ids rg_ids_of(const uint32_t *list, size_t n)
+{
+	struct rg_ids ids = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		rg_ids_add(&ids, list[i]);
+	return ids;
+}
+
 void rg_ids_del(struct rg_ids *s, uint32_t id)
 {
 	for (unsigned i = 0; i < s->n; i++)

@@ -13,6 +13,9 @@
 
 /* Copies a field between the state and its protobuf form. One list of names serves both directions. */
 #define RG_COPY_FIELD(name) dst->name = src->name
+/* The same for a struct rg_ids. */
+#define RG_SAVE_SET(name) dst->name = (uint32_t *)src->name.id, dst->n_##name = src->name.n
+#define RG_LOAD_SET(name) dst->name = rg_ids_of(src->name, src->n_##name)
 
 #define RG_MAX_NODES CLU_MAX_NODES
 #define RG_LOOK_AT_ALL (UINT64_C(1) << 63) /* in rg_svc.look, with rg_cluster.survey: not only at guests */
@@ -250,6 +253,7 @@ const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NUL
 
 bool rg_ids_has(const struct rg_ids *s, uint32_t id);
 void rg_ids_add(struct rg_ids *s, uint32_t id);
+struct rg_ids rg_ids_of(const uint32_t *list, size_t n);
 void rg_ids_del(struct rg_ids *s, uint32_t id);
 
 static inline bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)

@@ -51,8 +51,7 @@ struct rg *rg_free(struct rg *rg)
 	rg_events_free(rg);
 	rg_preflight_free(rg);
 	rg_losses_free(rg);
-	if (rg->fence)
-		hawser__fenced_news__free_unpacked(rg->fence, NULL);
+	hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	free(rg);
 	return NULL;
 }
@@ -131,8 +130,7 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 		}
 		rg->wall_us = wall_us;
 	}
-	if (m)
-		hawser__rg_message__free_unpacked(m, NULL);
+	hawser__rg_message__free_unpacked(m, NULL);
 }
 
 static void on_state(struct rg *rg, const struct clu_message *st)

@@ -215,15 +215,13 @@ void rg_window_add(struct rg_window *w, uint64_t now_ms)
 static void print_flags(const struct rg_inst *i, struct clu_buf *ret)
 {
 	const struct { bool on; const char *text; } flags[] = {
-		{ i->is_inline, "INLINE" }, { i->need_stop, "NEEDSTOP" }, { i->need_start, "NEEDSTART" },
 		{ i->independent != RG_DEPENDENT, "INDEPENDENT" }, { i->reconfig, "RECONFIG" },
 		{ i->enforce_timeouts, "ENFORCE-TIMEOUTS" }, { i->independent == RG_NON_CRITICAL, "NON-CRITICAL" },
 	};
 	bool any = false;
 
 	for (unsigned k = 0; k < sizeof(flags) / sizeof(flags[0]); k++) {
-		/* INLINE alone is the ordinary case and says nothing. */
-		if (!flags[k].on || k == 0)
+		if (!flags[k].on)
 			continue;
 		clu_buf_printf(ret, "%s%s", any ? " " : " [ ", flags[k].text);
 		any = true;

@@ -191,15 +191,6 @@ static bool has_element(const struct clu_node *x, bool (*fits)(const char *type)
 	return any;
 }
 
-static void copy_attr(char *ret, size_t size, const struct clu_node *n, const char *attr)
-{
-	const char *v = clu_node_attr(n, attr);
-
-	*ret = '\0';
-	if (v)
-		snprintf(ret, size, "%s", v);
-}
-
 static unsigned read_instances(const struct clu_node *c, const struct clu_node *d, struct clu_buf *findings)
 {
 	unsigned n = strcmp(clu_node_name(c), "service") ? 0 : clu_instances_wanted(d);
@@ -265,7 +256,8 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 		finding(findings, c, "service", name, " is there twice: the second one is left out");
 		return 0;
 	}
-	copy_attr(p->domain, sizeof(p->domain), d, "domain");
+	v = clu_node_attr(d, "domain");
+	snprintf(p->domain, sizeof(p->domain), "%s", v ? v : "");
 	domain = *p->domain ? rg_rm_domain(rm, p->domain) : NULL;
 	p->restricted = domain && domain->restricted;
 	if (*p->domain && !domain)

@@ -23,9 +23,7 @@ struct build {
 
 static void finding(struct build *b, const struct clu_node *x, const char *fmt, const char *a, const char *c)
 {
-	clu_buf_printf(b->findings, "%s:%d: <%s>: ", clu_node_file(x), clu_node_line(x), clu_node_name(x));
-	clu_buf_printf(b->findings, "%s%s%s", fmt, a, c);
-	clu_buf_str(b->findings, "\n");
+	clu_buf_printf(b->findings, "%s:%d: <%s>: %s%s%s\n", clu_node_file(x), clu_node_line(x), clu_node_name(x), fmt, a, c);
 }
 
 /* The same where x is left out for it, on all nodes alike. */

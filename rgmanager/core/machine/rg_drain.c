@@ -10,10 +10,8 @@
 
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 {
-	struct rg_node *n;
+	struct rg_node *n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
 
-	*why = "";
-	n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
 	if (!n) {
 		*why = "cluster.conf has no such node";
 		return RG_ENODE;

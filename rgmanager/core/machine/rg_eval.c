@@ -262,10 +262,9 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 
 void rg_svc_next(struct rg *rg, struct rg_svc *s)
 {
-	const char *why = s->why;
 	char text[RG_WHY_MAX];
 
-	snprintf(text, sizeof(text), "%s", why);
+	snprintf(text, sizeof(text), "%s", s->why);
 	switch (s->want) {
 	case RG_W_STOPPED:
 		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);

@@ -57,10 +57,8 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 
 		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->stops_frozen && !rg->cluster.maintenance)
 			rg_svc_stop(rg, s, RG_W_RELOCATE, "it is frozen, but nobody could write down where it runs");
-		if (s->owner != n->nodeid || rg_is_left_alone(s) || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
-			!rg_state_active(s->state))
-			continue;
-		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
+		if (s->owner == n->nodeid && !rg_is_left_alone(s) && (s->state == RG_STARTING || s->state == RG_STARTED))
+			rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 	}
 	if (!anyone_stays(rg) && !rg->cluster.maintenance)
 		nobody_stays(rg, n);

@@ -35,12 +35,10 @@ static void var(struct rg_event *e, const char *fmt, ...)
 	clu_buf_append(&e->vars, text, strlen(text) + 1);
 }
 
-static struct rg_event *event_free(struct rg_event *e)
+static void event_free(struct rg_event *e)
 {
-	if (e)
-		clu_buf_free(&e->vars);
+	clu_buf_free(&e->vars);
 	free(e);
-	return NULL;
 }
 
 void rg_event_drop_first(struct rg_events *q)

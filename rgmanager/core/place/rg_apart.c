@@ -5,19 +5,19 @@
  */
 #include "rg_rules_priv.h"
 
-static bool forbids(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
+static bool forbids(const struct rg_svc *s, const struct rg_svc *other)
 {
 	return s != other && s->policy && !s->policy->apart.soft && rg_names(&s->policy->apart, other);
 }
 
-static bool dislikes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
+static bool dislikes(const struct rg_svc *s, const struct rg_svc *other)
 {
 	return s != other && s->policy && s->policy->apart.soft && rg_names(&s->policy->apart, other);
 }
 
-bool rg_are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
+bool rg_are_apart(const struct rg_svc *s, const struct rg_svc *other)
 {
-	return forbids(c, s, other) || forbids(c, other, s);
+	return forbids(s, other) || forbids(other, s);
 }
 
 static bool has_hard_apart(const struct rg_cluster *c, const struct rg_svc *s)
@@ -77,8 +77,8 @@ static void keep_from(const struct rg_cluster *c, const struct rg_svc *s, const 
 
 	if (!active && !(rg_is_paused(c, o) && o->target == q->nodeid))
 		return;
-	q->affinity -= dislikes(c, s, o) + dislikes(c, o, s);
-	if (!rg_are_apart(c, s, o))
+	q->affinity -= dislikes(s, o) + dislikes(o, s);
+	if (!rg_are_apart(s, o))
 		return;
 	if (s->policy->node || !rg_yields_to(c, o, s, q->nodeid))
 		rg_place_exclude(q, RG_NOT_APART, o->name);
@@ -113,7 +113,7 @@ struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_sv
 	while (has_hard_apart(c, s) && *at < c->n_svcs) {
 		struct rg_svc *o = c->svcs[(*at)++];
 
-		if (rg_may_be_active_on(o, nodeid) && rg_are_apart(c, s, o))
+		if (rg_may_be_active_on(o, nodeid) && rg_are_apart(s, o))
 			return o;
 	}
 	return NULL;
@@ -139,7 +139,7 @@ bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 		return true;
 	for (unsigned i = 0; i < c->n_svcs && has_hard_apart(c, s); i++) {
 		o = c->svcs[i];
-		if (!rg_are_apart(c, s, o) || !precedes(c, o, s) || !rg_is_bound_for(c, o, nodeid))
+		if (!rg_are_apart(s, o) || !precedes(c, o, s) || !rg_is_bound_for(c, o, nodeid))
 			continue;
 		if (what)
 			clu_buf_printf(what, "%s to be placed, which has the better priority (apart=)", o->name);
@@ -151,11 +151,11 @@ bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 /* Both run on one node. If the priorities do not decide, or the worse one cannot move, the service with the attribute moves. */
 static bool is_the_one_to_move(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
 {
-	if (!o || o->state != RG_STARTED || o->owner != s->owner || !rg_are_apart(c, s, o))
+	if (!o || o->state != RG_STARTED || o->owner != s->owner || !rg_are_apart(s, o))
 		return false;
 	if (precedes(c, o, s))
 		return true;
-	return forbids(c, s, o) && (!precedes(c, s, o) || o->flags & RG_FLAG_FROZEN || !rg_choose(c, o, NULL, NULL));
+	return forbids(s, o) && (!precedes(c, s, o) || o->flags & RG_FLAG_FROZEN || !rg_choose(c, o, NULL, NULL));
 }
 
 bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)

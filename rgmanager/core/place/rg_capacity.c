@@ -98,7 +98,7 @@ static struct rg_svc *next_displaced(const struct rg_cluster *c, const struct rg
 	for (unsigned i = 0; i < 2 * c->n_svcs; i++) {
 		struct rg_svc *o = c->svcs[i % c->n_svcs];
 
-		if (o == s || !takes_room(c, o, nodeid) || (runs_on(o, nodeid) && !rg_are_apart(c, s, o)) != (i < c->n_svcs) ||
+		if (o == s || !takes_room(c, o, nodeid) || (runs_on(o, nodeid) && !rg_are_apart(s, o)) != (i < c->n_svcs) ||
 			!rg_yields_to(c, o, s, nodeid) || admit(&r, o, s) || i < *at)
 			continue;
 		*at = i + 1;

@@ -67,7 +67,7 @@ enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc 
 	return RG_GAINS_NOTHING;
 }
 
-static bool depends_on(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *instance)
+static bool depends_on(const struct rg_svc *o, const struct rg_svc *instance)
 {
 	for (const struct rg_ref *ref = hard_dependencies(o->policy); ref; ref = ref->next)
 		if (ref->local && !strcmp(ref->name, instance->policy->service))
@@ -102,7 +102,7 @@ const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_sv
 	while (*at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(c, o, s))
+		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(o, s))
 			return o;
 	}
 	return NULL;
@@ -252,7 +252,7 @@ bool rg_stops_first(const struct rg_cluster *c, const struct rg_svc *o, const st
 
 	if (!has_needs || !needs(o, s))
 		return false;
-	return (s->policy && depends_on(c, o, s)) || !needs_at_all(c, s, o, &steps);
+	return (s->policy && depends_on(o, s)) || !needs_at_all(c, s, o, &steps);
 }
 
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)

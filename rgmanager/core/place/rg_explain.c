@@ -4,7 +4,6 @@
 
 struct place_set {
 	const struct rg_rm *rm;
-	const struct rg_policy *p;
 	const struct rg_domain *d;
 	const struct rg_place *places, *chosen;
 	unsigned n;
@@ -128,7 +127,7 @@ static void by_load(const struct place_set *s, struct clu_buf *ret)
 void rg_place_explain(const struct rg_rm *rm, const struct rg_policy *p, const struct rg_place *places, unsigned n,
 	uint32_t chosen, struct clu_buf *ret)
 {
-	struct place_set s = { .rm = rm, .p = p, .d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL, .places = places,
+	struct place_set s = { .rm = rm, .d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL, .places = places,
 		.n = n };
 
 	for (unsigned i = 0; i < n; i++)
@@ -146,7 +145,7 @@ void rg_place_explain(const struct rg_rm *rm, const struct rg_policy *p, const s
 bool rg_better_explain(const struct rg_rm *rm, const struct rg_policy *p, uint32_t better, uint32_t worse,
 	struct clu_buf *ret)
 {
-	struct place_set s = { .rm = rm, .p = p, .d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL };
+	struct place_set s = { .rm = rm, .d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL };
 	const struct rg_domain_node *b = rg_domain_find(s.d, better), *w = rg_domain_find(s.d, worse);
 
 	if (!rg_domain_prefers(s.d, better, worse))

@@ -22,7 +22,7 @@ void rg_place_by_answers(const struct rg_cluster *c, const struct rg_svc *s, str
 bool rg_tracking_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
 /* rg_apart.c */
-bool rg_are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other); /* by a hard rule */
+bool rg_are_apart(const struct rg_svc *s, const struct rg_svc *other); /* by a hard rule */
 bool rg_precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o); /* by priority */
 bool rg_yields_to(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, uint32_t nodeid); /* s may stop o */
 bool rg_is_bound_for(const struct rg_cluster *c, const struct rg_svc *o, uint32_t nodeid); /* its next start is there */

@@ -12,7 +12,7 @@ static bool is_stopping(const struct rg *rg)
 	return false;
 }
 
-static uint64_t due_ms(const struct rg *rg)
+uint64_t rg_alive_deadline(const struct rg *rg)
 {
 	return !rg->admitted || rg->exiting ? CLU_NEVER : clu_heartbeat_due(&rg->heartbeat, PATIENCE_MS);
 }
@@ -22,7 +22,7 @@ void rg_say_alive(struct rg *rg)
 	Hawser__RgMessage m = rg_message(RG_M_ALIVE, NULL);
 	struct clu_buf lists = CLU_BUF_INIT;
 
-	if (rg->now_ms < due_ms(rg))
+	if (rg->now_ms < rg_alive_deadline(rg))
 		return;
 	rg_slow_here(rg, &lists);
 	rg_answered_here(rg, &lists);
@@ -30,11 +30,6 @@ void rg_say_alive(struct rg *rg)
 	clu_heartbeat_sent(&rg->heartbeat, rg->now_ms);
 	m.still_stopping = is_stopping(rg);
 	rg_send_with(rg, &m, &lists);
-}
-
-uint64_t rg_alive_deadline(const struct rg *rg)
-{
-	return due_ms(rg);
 }
 
 void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m)

@@ -22,8 +22,7 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 		if (n->lost && (released || (n->present && !news->n_victims)))
 			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	}
-	if (rg->fence)
-		hawser__fenced_news__free_unpacked(rg->fence, NULL);
+	hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	rg->fence = news;
 	rg_note_silence(rg);
 }

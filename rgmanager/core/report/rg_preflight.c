@@ -54,8 +54,7 @@ static Hawser__RgPreflight *copy_of(struct rg *rg, const Hawser__RgPreflight *re
 
 static void replace(Hawser__RgPreflight **slot, Hawser__RgPreflight *result)
 {
-	if (*slot)
-		hawser__rg_preflight__free_unpacked(*slot, NULL);
+	hawser__rg_preflight__free_unpacked(*slot, NULL);
 	*slot = result;
 }
 

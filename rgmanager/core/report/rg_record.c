@@ -75,8 +75,7 @@ static void merge_former(struct rg *rg)
 		}
 		rg_moves_restore(rg, s, o, age_ms);
 	}
-	if (all)
-		hawser__rg_record__free_unpacked(all, NULL);
+	hawser__rg_record__free_unpacked(all, NULL);
 	clu_buf_free(&rg->record.former);
 	rg->record.count_ms = 0;
 }

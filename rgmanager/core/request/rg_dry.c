@@ -4,7 +4,6 @@
  * code that carries it out, and every program that it would run is taken to end well. The record of the copy is the answer.
  */
 #include <errno.h>
-#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 

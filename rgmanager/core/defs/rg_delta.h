@@ -12,16 +12,16 @@ enum rg_delta_kind {
 };
 
 /*
- * Marks both trees and appends the steps of the down phase (old instances) and
- * the up phase (new instances). Instances that stay hand their run state to
- * their new counterparts.
- */
-/*
  * A virtual machine: it runs on when its <vm> is changed, removed, or comes anew. With old settings, which its next start
  * replaces.
  */
 bool rg_outlives_conf(const struct rg_inst *root);
 
+/*
+ * Marks both trees and appends the steps of the down phase (old instances) and
+ * the up phase (new instances). Instances that stay hand their run state to
+ * their new counterparts.
+ */
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up);
 
 /*

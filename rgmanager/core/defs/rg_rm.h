@@ -159,8 +159,8 @@ const struct rg_policy *rg_rm_related(const struct rg_rm *rm, const char *value)
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */
 const struct rg_domain_node *rg_domain_find(const struct rg_domain *d, uint32_t nodeid); /* NULL: none; d may be NULL */
 
-/* Does cluster.conf name a fence device for this node? */
 bool rg_may_be_storage(const char *type); /* of a resource; any <ocf> may be */
+/* Does cluster.conf name a fence device for this node? */
 bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid);
 /* Do these nodes have quorum by the votes in cluster.conf? A quorum disk or device is taken to vote for them. */
 bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n);

@@ -134,9 +134,9 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why);
 void rg_svc_unstopped(struct rg_svc *s, uint32_t nodeid); /* it may be active there, or where a migration has taken it */
 void rg_svc_attend(struct rg_svc *s, uint32_t nodeid); /* it waits for the node no longer; a forced disable releases it there */
 void rg_svc_unfreeze(struct rg_svc *s);
-/* Ends the request that waits on the service, if there is one. */
 /* The result of a request that has run its course, by the state of the service. Writes why it is no success, or "". */
 int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX]);
+/* Ends the request that waits on the service, if there is one. */
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why); /* rg_svc_outcome() checks a success */
 /* Of a request that was accepted and cannot go on. cause: "it was frozen"; remedy: "clusvcadm -U". */
 void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char *cause, const char *remedy);

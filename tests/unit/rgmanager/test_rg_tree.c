@@ -293,8 +293,8 @@ static void resources_of_one_name_run_side_by_side(void **state)
 		   "</service>"),
 		RM("<resources><script name=\"x\" file=\"/1\"/></resources><service name=\"a\"><script ref=\"x\"/></service>"
 		   "<service name=\"b\"><script name=\"x\" file=\"/2\"/></service>"),
-		RM("<service name=\"a\"><fs name=\"x\" mountpoint=\"/1\"/></service><service name=\"b\"><fs name=\"x\" mountpoint=\"/2\"/>"
-		   "</service>"),
+		RM("<service name='a'><clusterfs name='x' mountpoint='/1'/></service>"
+		   "<service name='b'><clusterfs name='x' mountpoint='/2'/></service>"),
 		/* Nobody mounts the one in <resources>. */
 		RM("<resources><fs name=\"x\" mountpoint=\"/1\"/></resources><service name=\"a\"><fs name=\"y\" mountpoint=\"/1\"/></service>"
 		   "<service name=\"b\"><script name=\"x\" file=\"/2\"/></service>"),

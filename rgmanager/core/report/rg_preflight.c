@@ -166,6 +166,13 @@ static bool blocks_start(const struct rg *rg, const struct rg_requirement *q)
 	return q->res_id && s && !s->owner && !rg->cluster.maintenance && rg_has(&rg->cluster, RG_F_ANSWERS);
 }
 
+static bool runs_here(const struct rg *rg, const struct rg_requirement *q)
+{
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, q->svc);
+
+	return s && s->state == RG_STARTED && s->owner == rg->self && s->txn == q->txn && rg_has(&rg->cluster, RG_F_ANSWERS);
+}
+
 /* COMPAT: version 7 would show what starts at boot as active. */
 static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 {
@@ -173,7 +180,8 @@ static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 		return rg_has(&rg->cluster, RG_F_ANSWERS);
 	if (q->answer == CLU_A_ACTIVE && !is_stray(rg, q) && !blocks_start(rg, q))
 		return false;
-	return q->answer == CLU_A_IN_USE || !rg_is_own_work(rg, q);
+	/* A service that runs here says itself that its update waits. */
+	return q->answer == CLU_A_IN_USE ? !runs_here(rg, q) : !rg_is_own_work(rg, q);
 }
 
 struct findings {

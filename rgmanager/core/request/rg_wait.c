@@ -165,7 +165,10 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 		return NULL;
 	if (s->state == RG_STARTED && s->owner == rg->self)
 		return rg_change_obstacle(rg, s);
-	if (s->state == RG_STARTING)
+	/* Only the owner has the tree that runs. */
+	if (s->state == RG_STARTED && rg_obstacle_at(s, s->owner, RG_DATA_IN_USE))
+		return rg_obstacle_at(s, s->owner, RG_DATA_IN_USE);
+	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->gains))
 		return rg_active_elsewhere(s, s->owner);
 	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
 }

@@ -127,7 +127,8 @@ static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void *
 	answer_all(w, "v");
 	assert_false(w_logged(w, "start fs:f"));
 	w_expect(w, DB, RG_STARTED, 2);
-	assert_non_null(strstr(w_told(w, 2, DB)->remedy, "copy its data"));
+	for (unsigned n = 1; n <= 3; n++)
+		assert_non_null(strstr(w_told(w, n, DB)->remedy, "copy its data"));
 	check_again(w, NULL);
 	assert_true(w_active(w, 2, "fs:f"));
 	w_free(w);

@@ -29,7 +29,8 @@ bool rg_v7_disk_is_held(const struct rg_cluster *c, const struct rg_svc *s, uint
 
 /* rg_v7_identity.c: the questions of rg_identity.h, with the fewer spellings of protocol 7 */
 bool rg_v7_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]); /* false: x has none */
-bool rg_v7_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
+/* as_v7: also those of references that the service leaves out. */
+bool rg_v7_identities(const struct rg_policy *p, bool as_v7, rg_identity_fn *fn, void *ctx);
 bool rg_v7_lists_disk(const struct rg_rm *rm, const char *identity);
 
 /* rg_v7_ledger.c */

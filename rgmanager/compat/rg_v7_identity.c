@@ -122,23 +122,26 @@ static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_no
 	return k->one_node ? RG_CONTESTED : RG_SHARED;
 }
 
-static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned depth, rg_identity_fn *fn, void *ctx)
+static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned depth, bool as_v7, rg_identity_fn *fn,
+	void *ctx)
 {
 	const struct clu_node *def = rg_definition(p->defs, x);
 	struct kind k = kind_of(def);
 	char identity[RG_IDENTITY_MAX];
 
+	if (!as_v7 && rg_defs_is_repeated(p->defs, x))
+		return false;
 	if (write_identity(def, &k, identity) && fn(ctx, identity, sharing_of(p, x, def, &k)))
 		return true;
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < RG_MAX_DEPTH; c = clu_node_next(c, NULL))
-		if (!rg_lvs_is_part(c) && visit(p, c, depth + 1, fn, ctx))
+		if (!rg_lvs_is_part(c) && visit(p, c, depth + 1, as_v7, fn, ctx))
 			return true;
 	return false;
 }
 
-bool rg_v7_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx)
+bool rg_v7_identities(const struct rg_policy *p, bool as_v7, rg_identity_fn *fn, void *ctx)
 {
-	return p && p->role != RG_ROLE_COPY && visit(p, p->xml, 0, fn, ctx);
+	return p && p->role != RG_ROLE_COPY && visit(p, p->xml, 0, as_v7, fn, ctx);
 }
 
 bool rg_v7_lists_disk(const struct rg_rm *rm, const char *identity)

@@ -120,7 +120,7 @@ static bool visit_identity(void *visitor, const struct rg_resource *r)
 
 bool rg_identities(const struct rg_policy *p, bool all_names, rg_identity_fn *fn, void *ctx)
 {
-	return rg_v7_identities(p, fn, ctx) ||
+	return rg_v7_identities(p, !all_names, fn, ctx) ||
 	       (all_names && rg_each_resource(p, visit_identity, &(struct visitor){ fn, ctx }));
 }
 

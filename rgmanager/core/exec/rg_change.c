@@ -83,7 +83,7 @@ bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
-	return s->planned || (me && me->answers && !me->checked && gains_mountpoint(s->local));
+	return s->planned || (me && me->answers && !me->checked && !rg->opt.assumes_answers && gains_mountpoint(s->local));
 }
 
 /* A lost node may have seen a start that no survivor saw. */
@@ -143,8 +143,7 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 		if (l->refusal.len)
 			set_refusal(rg, s, "");
 		/* Services exchange resources. A stopped one has no claims; those of a shared disk end with the node's report. */
-		if (!rg_claims_deadlock(&rg->cluster, s) ||
-			(s->policy->contested && (rg->claims_checked != rg->cluster.version || rg->claims_under_way)))
+		if (!rg_claims_deadlock(&rg->cluster, s) || rg->claims_checked != rg->cluster.version || rg->claims_under_way)
 			return false;
 		restart(rg, s);
 	} else if (l->change == RG_CHANGE_NEW) {

@@ -54,7 +54,7 @@ uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
 		if (!rg_is_in_left_digest(rg, s, nodeid))
 			continue;
 		sum += clu_mix64(rg_hash(RG_HASH_START, s->name));
-		(void)rg_v7_identities(s->policy, add_hash, &sum);
+		(void)rg_v7_identities(s->policy, true, add_hash, &sum);
 	}
 	for (unsigned i = 0; sum && i < claims->n; i++)
 		if (claims->list[i].nodeid == nodeid)

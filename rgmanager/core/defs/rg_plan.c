@@ -215,6 +215,7 @@ void rg_window_add(struct rg_window *w, uint64_t now_ms)
 static void print_flags(const struct rg_inst *i, struct clu_buf *ret)
 {
 	const struct { bool on; const char *text; } flags[] = {
+		{ i->need_stop, "NEEDSTOP" }, { i->need_start, "NEEDSTART" },
 		{ i->independent != RG_DEPENDENT, "INDEPENDENT" }, { i->reconfig, "RECONFIG" },
 		{ i->enforce_timeouts, "ENFORCE-TIMEOUTS" }, { i->independent == RG_NON_CRITICAL, "NON-CRITICAL" },
 	};

@@ -143,7 +143,8 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 		if (l->refusal.len)
 			set_refusal(rg, s, "");
 		/* Services exchange resources. A stopped one has no claims; those of a shared disk end with the node's report. */
-		if (!rg_claims_deadlock(&rg->cluster, s) || rg->claims_checked != rg->cluster.version || rg->claims_under_way)
+		if (!rg_claims_deadlock(&rg->cluster, s) ||
+			(s->policy->contested && (rg->claims_checked != rg->cluster.version || rg->claims_under_way)))
 			return false;
 		restart(rg, s);
 	} else if (l->change == RG_CHANGE_NEW) {

@@ -47,6 +47,8 @@ class Node:
         self.write("/etc/hostname", self.name + "\n")
         self.write("/etc/hosts", self.lab.hosts())
         self.write("/etc/resolv.conf", "")
+        # An agent's "su - root" must not run the host's profile: a crash of the node would leave its locks in /root.
+        self.write("/etc/profile.d/hawser-lab.sh", '[ "$HOME" != /root ] || HOME=/etc/hawser-lab\n')
         if self.lab.systemd:
             lab_systemd.prepare(self)
         else:

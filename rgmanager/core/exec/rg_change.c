@@ -3,6 +3,7 @@
  * A running service takes a new definition:
  *
  *     wait       until no other service has a claim on a resource that it gains
+ *     refuse     a mount over data in use, until the next update: the end of that use may be a crash of the service
  *     validate   its new and changed resources may refuse; it then runs on as it is, and they are asked again later
  *     apply      what has changed restarts in place (rg_delta.h); or all of it does, after the services that need it
  */
@@ -54,36 +55,48 @@ void rg_change_validated(struct rg *rg, struct rg_svc *s)
 		rg->error = -ENOMEM;
 }
 
-static bool gains_mountpoint(const struct rg_local *l)
+static bool has_mountpoint(struct rg_inst *tree, const char *folder)
 {
-	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i)) {
-		struct rg_inst *was = i->mountpoint ? l->tree : NULL;
+	struct rg_inst *i = tree;
 
-		while (was && !(was->mountpoint && !strcmp(was->mountpoint, i->mountpoint)))
-			was = rg_inst_walk(l->tree, was);
-		if (i->mountpoint && !was)
+	while (i && !rg_same_text(i->mountpoint, folder))
+		i = rg_inst_walk(tree, i);
+	return i;
+}
+
+/* The update unmounts a disk inside the folder, with the files that are open there. */
+static bool loses_mount_in(const struct rg_local *l, const char *folder)
+{
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
+		if (i->mountpoint && clu_res_is_within(i->mountpoint, folder) && !has_mountpoint(l->next, i->mountpoint))
 			return true;
-	}
+	return false;
+}
+
+bool rg_gains_mountpoint(const struct rg_local *l)
+{
+	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
+		if (i->mountpoint && !has_mountpoint(l->tree, i->mountpoint) && !loses_mount_in(l, i->mountpoint))
+			return true;
 	return false;
 }
 
 const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_obstacle *active = rg_active_elsewhere(s, rg->self);
-	const struct rg_obstacle *in_use = rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
 	const struct rg_local *l = s->local;
 
 	for (struct rg_inst *i = active ? l->next : NULL; i; i = rg_inst_walk(l->next, i))
 		if (i->exclusive && i->res_id && !rg_tree_find_resource(l->tree, i->res_id))
 			return active;
-	return in_use && gains_mountpoint(l) ? in_use : NULL;
+	return NULL;
 }
 
 bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
-	return s->planned || (me && me->answers && !me->checked && !rg->opt.assumes_answers && gains_mountpoint(s->local));
+	return s->planned || (me && me->answers && !me->checked && !rg->opt.assumes_answers && rg_gains_mountpoint(s->local));
 }
 
 /* A lost node may have seen a start that no survivor saw. */
@@ -132,12 +145,20 @@ static void apply(struct rg *rg, struct rg_svc *s)
 
 bool rg_change_act(struct rg *rg, struct rg_svc *s)
 {
+	const struct rg_obstacle *in_use = rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
 	struct rg_local *l = s->local;
 
 	if (!l->change || !l->next || !l->tree)
 		return false;
 	/* It waits for the unfreeze, as the frozen service's own new definition does. */
-	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s) || rg_change_obstacle(rg, s))
+	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s))
+		return false;
+	if (in_use && rg_gains_mountpoint(l)) {
+		set_refusal(rg, s, in_use->why);
+		l->change = RG_CHANGE_NONE;
+		return false;
+	}
+	if (rg_change_obstacle(rg, s))
 		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)

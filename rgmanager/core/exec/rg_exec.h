@@ -7,6 +7,7 @@
 #include "rg_machine.h"
 
 /* rg_change.c */
+bool rg_gains_mountpoint(const struct rg_local *l); /* by the update that it has yet to apply */
 bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s); /* the checks of what it gains are under way */
 const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s); /* what they have found; or NULL */
 

@@ -161,7 +161,7 @@ void rg_look_again(struct rg *rg)
 
 		if (*s->local->lack && !s->gone)
 			rg_tree_renew(rg, s);
-		else if (s->local->refusal.len && s->local->next && !s->local->change)
+		else if (s->local->refusal.len && s->local->next && !s->local->change && !s->hides_data)
 			s->local->change = RG_CHANGE_NEW;
 	}
 }

@@ -115,6 +115,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	rg_answers_waive(&rg->cluster, s);
+	s->hides_data = false;
 	rg_hand_back(rg, s);
 	rg_svc_arm(s, true);
 }
@@ -435,6 +436,7 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 		if (!rg_is_at_rest(list[i]))
 			continue;
 		rg_decide(rg, list[i], &list[i]->decision.disabled, false, m);
+		list[i]->hides_data = false;
 		rg_route_begin(list[i], RG_W_RECOVER);
 		rg_route_aim(list[i], t->preferred);
 		if (list[i]->state == RG_DISABLED)
@@ -482,6 +484,10 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 		if (in_pool)
 			clu_buf_printf(why, "%s is frozen, so nothing was done", s->name);
 		return RG_EFROZEN;
+	}
+	if ((moves || verb == RG_V_RESTART) && s->hides_data && s->state != RG_DISABLED) {
+		clu_buf_str(why, RG_WHY_HIDES_DATA "; clusvcadm --why has the remedy");
+		return RG_EINVAL;
 	}
 	if ((moves || verb == RG_V_RESTART) && rg_refusal(s)) {
 		clu_buf_str(why, "it would start by a definition that a resource has refused (clusvcadm --why); correct cluster.conf. "

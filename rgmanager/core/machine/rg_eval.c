@@ -504,7 +504,8 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	rg_sightings_advance(rg, s);
 	if (s->planned && (s->state == RG_STARTED || s->state == RG_STARTING))
 		(void)rg_answers_are_fresh(rg, s);
-	s->gains = s->gains && (s->planned || rg_active_elsewhere(s, s->owner));
+	s->gains = s->gains && (s->planned || s->flags & RG_FLAG_FROZEN || rg_is_pinned(&rg->cluster, s) ||
+				       rg_active_elsewhere(s, s->owner));
 	if (s->fence_due)
 		rg_stop_failure_review(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {
@@ -532,6 +533,10 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 		return;
 	if (s->init_wait.n)
 		return;
+	if (s->hides_data) {
+		hold_back(rg, s, true, RG_EAGAIN, RG_WHY_HIDES_DATA);
+		return;
+	}
 	if (!rg_depend_met(&rg->cluster, s)) {
 		hold_back(rg, s, true, RG_EDEPEND, "dependency missing");
 		return;

@@ -65,7 +65,7 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
 	/* A started service has its own disks mounted, so an update adds this one. */
-	if (q->answer == CLU_A_IN_USE && s && s->state == RG_STARTED && s->txn == q->txn)
+	if (q->answer == CLU_A_IN_USE && s && s->state == RG_STARTED && s->txn == q->txn && rg_gains_mountpoint(s->local))
 		return false;
 	if (s && !is_added(s, q) && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
 		return true;
@@ -104,6 +104,8 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
 	ret->kind = q->answer == CLU_A_SHARED ? RG_SHARED_ADDRESS : ret->kind;
+	if (q->answer == CLU_A_IN_USE && *q->detail)
+		clu_buf_printf(&why, " (pid %s)", q->detail);
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
 	clu_buf_free(&remedy);

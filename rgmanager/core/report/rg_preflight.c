@@ -360,7 +360,8 @@ static void begin(struct rg *rg)
 		const struct rg_svc *s = c->svcs[i];
 		unsigned first = p->run.n;
 
-		if (s->policy && !p->active_only && newest_tree(s) && rg_may_inherit(c, s, rg->self))
+		if (s->policy && (!p->active_only || rg_gains_mountpoint(s->local)) && newest_tree(s) &&
+			rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
 		if (s->policy)
 			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self), had_addresses_first(rg, s));

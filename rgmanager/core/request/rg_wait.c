@@ -165,9 +165,6 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 		return NULL;
 	if (s->state == RG_STARTED && s->owner == rg->self)
 		return rg_change_obstacle(rg, s);
-	/* Only the owner has the tree that runs. */
-	if (s->state == RG_STARTED && rg_obstacle_at(s, s->owner, RG_DATA_IN_USE))
-		return rg_obstacle_at(s, s->owner, RG_DATA_IN_USE);
 	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->gains))
 		return rg_active_elsewhere(s, s->owner);
 	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
@@ -215,6 +212,14 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 	if (claim) {
 		rg_entry_text(&rg->cluster, claim, wait);
 		remedy_of_claim(rg, claim, remedy);
+	} else if (s->hides_data && (s->state == RG_STARTED || starts_by_itself(s))) {
+		const char *node = rg_node_name(rg, s->owner ? s->owner : s->last_owner);
+
+		clu_buf_printf(wait, "an operator on %s: %s", node, rg_refusal(s) ? rg_refusal(s) : RG_WHY_HIDES_DATA);
+		clu_buf_printf(&remedy->text, "disable %s, copy the data in that mount point of %s to the disk if needed, then enable "
+					      "it; or take the mount out of cluster.conf for now",
+			s->name, node);
+		return true;
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
 		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));

@@ -22,6 +22,7 @@ enum rg_obstacle_kind {
 	RG_NOBSTACLES
 };
 
+#define RG_WHY_HIDES_DATA "an update has added a mount that would hide data which was in use there"
 #define RG_NCHECKED RG_TRACKED /* the kinds before it come from the preflight check */
 
 struct rg_obstacle {

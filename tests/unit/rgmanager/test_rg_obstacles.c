@@ -128,9 +128,36 @@ static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void *
 	assert_false(w_logged(w, "start fs:f"));
 	w_expect(w, DB, RG_STARTED, 2);
 	for (unsigned n = 1; n <= 3; n++)
-		assert_non_null(strstr(w_told(w, n, DB)->remedy, "copy its data"));
+		assert_non_null(strstr(w_told(w, n, DB)->remedy, "copy the data"));
+	/* The process may have crashed. */
 	check_again(w, NULL);
+	assert_int_equal(move(w, "restart", DB, 0), RG_EINVAL);
+	w_ends(w, 2);
+	w->with_preflight = true;
+	w_up(w, 2);
+	check_again(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
+	assert_non_null(strstr(w_told(w, 1, DB)->remedy, "copy the data"));
+	assert_int_equal(move(w, "enable", DB, 2), RG_ESUCCESS);
 	assert_true(w_active(w, 2, "fs:f"));
+	w_free(w);
+}
+
+static void a_disk_that_was_added_during_a_freeze_keeps_a_later_bar(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
+
+	assert_int_equal(move(w, "freeze", DB, 0), RG_ESUCCESS);
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, NULL);
+	check_again(w, "D");
+	w_ends(w, 2);
+	assert_int_equal(move(w, "unfreeze", DB, 0), RG_ESUCCESS);
+	answer_all(w, NULL);
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	answer_all(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
 	w_free(w);
 }
 
@@ -553,6 +580,7 @@ int main(void)
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
 		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
+		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
 		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
 		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),

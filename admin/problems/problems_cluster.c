@@ -205,8 +205,12 @@ static void maintenance(struct problems *p)
 	problem_cause(f, "no service is checked, and none fails over");
 	if (!is_set(p->outlook, "maintenance_steady"))
 		problem_cause(f, "%s", phase);
-	problem_remedy(f, "when the work is done: ccs_tool maintenance off");
-	clu_finding_action(f, CLU_DO_END_MAINTENANCE);
+	if (strncmp(phase, "ends", strlen("ends")) != 0) {
+		problem_remedy(f, "when the work is done: ccs_tool maintenance off");
+		clu_finding_action(f, CLU_DO_END_MAINTENANCE);
+	} else {
+		problem_remedy(f, "its end is asked for already; bring about what it waits for");
+	}
 	problem_since(f, since);
 }
 

@@ -212,14 +212,11 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 	if (claim) {
 		rg_entry_text(&rg->cluster, claim, wait);
 		remedy_of_claim(rg, claim, remedy);
-	} else if (s->hides_data && (s->state == RG_STARTED || starts_by_itself(s))) {
-		const char *node = rg_node_name(rg, s->owner ? s->owner : s->last_owner);
-
-		clu_buf_printf(wait, "an operator on %s: %s", node, rg_refusal(s) ? rg_refusal(s) : RG_WHY_HIDES_DATA);
-		clu_buf_printf(&remedy->text, "disable %s, copy the data in that mount point of %s to the disk if needed, then enable "
-					      "it; or take the mount out of cluster.conf for now",
-			s->name, node);
-		return true;
+	} else if (s->hides_data && rg_refusal(s)) {
+		clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, s->owner), rg_refusal(s));
+		clu_buf_printf(&remedy->text, "disable %s, copy the data to the disk if needed, then enable it; "
+					      "or undo the update",
+			s->name);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
 		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));
@@ -258,6 +255,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (s->state == RG_FAILED) {
 		clu_buf_printf(wait, "an operator: %s", s->why);
 		remedy_of_failed(rg, s, remedy);
+		return true;
+	}
+	if (s->hides_data && waiting) {
+		clu_buf_printf(wait, "an operator on %s", rg_node_name(rg, s->last_owner));
+		clu_buf_str(&remedy->text, "copy the data in the mount point to the disk, or undo the update; then ");
+		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 		return true;
 	}
 	if (rg_missing_part(rg, s)) {

@@ -98,6 +98,7 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 
 	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
 		struct rg_svc *s = c->cluster.svcs[i];
+		const struct rg_obstacle *own = rg_obstacle_at(s, s->owner, RG_ACTIVE_THERE);
 		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
 		m.code = outcome(rg, s);
@@ -106,6 +107,8 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 		m.txn = s->txn;
 		if (m.code == RG_O_RUN_REFUSED)
 			m.why = (char *)"only services of one resource with a migrate action can migrate";
+		if (m.code == RG_O_STOPPED && own && !own->outlasts_stop)
+			rg_obstacles_drop(s, s->owner, RG_ACTIVE_THERE);
 		if (m.code == RG_O_STOPPED)
 			rg_claims_release(&c->cluster.claims, s->name, s->owner);
 		rg_apply(c, s->owner, &m);

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "rg_world.h"
+#include "rg_world_checks.h"
 
 #define TWO HEAD("1") DOMAINS "<service name=\"web\" domain=\"d\">" RES "</service>" \
 			      "<service name=\"app\" domain=\"d\" depend=\"service:web\"><script name=\"app\" file=\"/a\"/></service>" TAIL
@@ -81,6 +81,16 @@ static void a_refused_definition_keeps_the_service_where_it_is(void **state)
 	assert_int_equal(dry(w, 2, "relocate", WEB, 3)->code, RG_EINVAL);
 	assert_non_null(strstr(dry(w, 2, "drain", "", 1)->why, "service:web would stay on n1: its new definition was refused"));
 	assert_int_equal(w_result(w, w_op(w, 2, "relocate", WEB, 3)), RG_EINVAL);
+	w_free(w);
+}
+
+static void a_mount_that_the_service_took_over_ends_with_its_stop(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, "D");
+
+	w_op(w, 1, "enable", DB, 2);
+	answer_all(w, "D");
+	assert_string_equal(dry(w, 1, "relocate", DB, 3)->owner_name, "n3");
 	w_free(w);
 }
 
@@ -194,6 +204,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_move_takes_along_what_depends_on_it),
 		cmocka_unit_test(a_refused_definition_keeps_the_service_where_it_is),
+		cmocka_unit_test(a_mount_that_the_service_took_over_ends_with_its_stop),
 		cmocka_unit_test(a_primary_fails_back_to_a_copy_that_starts),
 		cmocka_unit_test(what_is_refused_is_refused_with_the_same_reason),
 		cmocka_unit_test(a_lost_node_keeps_services_from_starting),

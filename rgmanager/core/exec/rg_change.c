@@ -64,19 +64,10 @@ static bool has_mountpoint(struct rg_inst *tree, const char *folder)
 	return i;
 }
 
-/* The update unmounts a disk inside the folder, with the files that are open there. */
-static bool loses_mount_in(const struct rg_local *l, const char *folder)
-{
-	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
-		if (i->mountpoint && clu_res_is_within(i->mountpoint, folder) && !has_mountpoint(l->next, i->mountpoint))
-			return true;
-	return false;
-}
-
 bool rg_gains_mountpoint(const struct rg_local *l)
 {
 	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
-		if (i->mountpoint && !has_mountpoint(l->tree, i->mountpoint) && !loses_mount_in(l, i->mountpoint))
+		if (i->mountpoint && !has_mountpoint(l->tree, i->mountpoint))
 			return true;
 	return false;
 }

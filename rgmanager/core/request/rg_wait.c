@@ -213,9 +213,10 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 		rg_entry_text(&rg->cluster, claim, wait);
 		remedy_of_claim(rg, claim, remedy);
 	} else if (s->hides_data && rg_refusal(s)) {
-		clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, s->owner), rg_refusal(s));
-		clu_buf_printf(&remedy->text, "disable %s, copy the data to the disk if needed, then enable it; "
-					      "or undo the update",
+		clu_buf_printf(wait, "an operator on %s, and does not fail over. At the last update, %s", rg_node_name(rg, s->owner),
+			rg_refusal(s));
+		clu_buf_printf(&remedy->text, "disable %s, copy the data to the disk if needed, then enable it; or undo the update; "
+					      "or, for a process outside of the service, end it and repeat the update",
 			s->name);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
@@ -259,7 +260,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->hides_data && waiting) {
 		clu_buf_printf(wait, "an operator on %s", rg_node_name(rg, s->last_owner));
-		clu_buf_str(&remedy->text, "copy the data in the mount point to the disk, or undo the update; then ");
+		clu_buf_str(&remedy->text, "unless the update is undone, copy the data in its new mount point to the disk; then ");
 		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 		return true;
 	}

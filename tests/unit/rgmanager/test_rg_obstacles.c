@@ -143,6 +143,21 @@ static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void *
 	w_free(w);
 }
 
+static void a_removed_disk_inside_the_mount_point_is_no_excuse(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'>"
+						    "<fs name='b' mountpoint='/srv/backup' device='/dev/sdc'/></service>" TAIL,
+		NULL);
+
+	answer_all(w, NULL);
+	w_config(w, HEAD("2") DOMAINS "<service name='db' domain='only2'><fs name='f' mountpoint='/srv' device='/dev/sdb'/>"
+				      "</service>" TAIL);
+	answer_all(w, "v");
+	assert_true(w_active(w, 2, "fs:b"));
+	assert_false(w_logged(w, "start fs:f"));
+	w_free(w);
+}
+
 static void a_disk_that_was_added_during_a_freeze_keeps_a_later_bar(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
@@ -580,6 +595,7 @@ int main(void)
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
 		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
+		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
 		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),

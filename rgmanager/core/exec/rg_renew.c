@@ -94,7 +94,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->change = RG_CHANGE_NONE;
-	} else if (!held || (l->tree_has_gaps && (!l->tree || (!l->active && rg_tree_includes(tree, l->tree))))) {
+	} else if (!held || !l->tree || (l->tree_has_gaps && !l->active && rg_tree_includes(tree, l->tree))) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->change = RG_CHANGE_NONE;

@@ -299,6 +299,22 @@ static void a_removed_service_is_stopped_at_the_end(void **state)
 	w_free(w);
 }
 
+static void a_service_that_was_removed_while_its_owner_rebooted_starts_again(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_config(w, CONF("3", "maintenance='1'", ""));
+	w_crash(w, 2);
+	w->n_active[2] = 0;
+	w_forget_definitions(w, 2);
+	w_up(w, 2);
+	w_config(w, CONF("4", "maintenance='1'", DB_XML));
+	w_config(w, CONF("5", "", DB_XML));
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_true(w_active(w, 2, "ip:10.0.0.2"));
+	w_free(w);
+}
+
 static void a_copy_that_cannot_be_stopped_holds_the_end_up(void **state)
 {
 	for (unsigned on_owner = 0; on_owner < 2; on_owner++) {
@@ -490,6 +506,7 @@ int main(void)
 		cmocka_unit_test(the_service_of_a_fenced_node_starts_at_the_end),
 		cmocka_unit_test(decisions_outlive_the_mode_and_the_daemons),
 		cmocka_unit_test(a_removed_service_is_stopped_at_the_end),
+		cmocka_unit_test(a_service_that_was_removed_while_its_owner_rebooted_starts_again),
 		cmocka_unit_test(a_copy_that_cannot_be_stopped_holds_the_end_up),
 		cmocka_unit_test(a_failed_migration_from_a_drained_node_stops_nothing),
 		cmocka_unit_test(a_renamed_service_runs_afterwards),

@@ -59,8 +59,8 @@ static void no_agent(struct build *b, const struct clu_node *x, const char *type
 	b->gaps->essential = b->gaps->essential || essential;
 	if (!*b->gaps->agent)
 		snprintf(b->gaps->agent, sizeof(b->gaps->agent), "%s", why);
-	finding(b, x, "this node ", why, essential ? "; the service cannot run on it" :
-		"; the service cannot run on it, unless no member has that agent");
+	finding(b, x, "this node ", why,
+		essential ? "; the service cannot run on it" : "; the service cannot run on it, unless no member has that agent");
 }
 
 static struct rg_inst *inst_free(struct rg_inst *i)
@@ -217,7 +217,8 @@ static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_nod
 		if (!text && m->params[k].inherit)
 			text = inherited(i->parent, m->params[k].inherit);
 		v->name = m->params[k].name;
-		v->value = parts.len ? parts.data : text ? strdup(text) : NULL;
+		if (text)
+			v->value = parts.len ? parts.data : strdup(text);
 		if (text && !v->value)
 			goto nomem;
 		if (!text && (m->params[k].required || m->params[k].primary)) {
@@ -296,9 +297,10 @@ static void read_place_attrs(struct rg_inst *i, const struct clu_node *x)
 {
 	const char *v = clu_node_attr(x, "__independent_subtree");
 
-	if (v && i->parent)
-		i->independent = !strcmp(v, "2") || !strcmp(v, "non-critical") ? RG_NON_CRITICAL :
-			rg_meta_yes(v) ? RG_INDEPENDENT : RG_DEPENDENT;
+	if (v && i->parent && (!strcmp(v, "2") || !strcmp(v, "non-critical")))
+		i->independent = RG_NON_CRITICAL;
+	else if (v && i->parent)
+		i->independent = rg_meta_yes(v) ? RG_INDEPENDENT : RG_DEPENDENT;
 	v = clu_node_attr(x, "__kill_leftovers");
 	i->kill_leftovers = v ? rg_meta_yes(v) : i->meta->processes == RG_PROCESSES_SERVER;
 	i->enforce_timeouts = rg_meta_yes(clu_node_attr(x, "__enforce_timeouts"));
@@ -316,7 +318,8 @@ static void read_place_attrs(struct rg_inst *i, const struct clu_node *x)
 static const struct clu_node *find_definition(const struct build *b, const struct rg_meta *m, const char *ref)
 {
 	const struct clu_node *list = rg_defs_resources(b->defs);
-	const struct clu_node *first = m->n_params && m->params[0].primary ? rg_defs_first(b->defs, m->type, m->params[0].name, ref) : NULL;
+	bool has_primary = m->n_params && m->params[0].primary;
+	const struct clu_node *first = has_primary ? rg_defs_first(b->defs, m->type, m->params[0].name, ref) : NULL;
 
 	if (first && clu_node_parent(first) == list)
 		return first;
@@ -576,7 +579,8 @@ static void build_children(struct build *b, struct rg_inst *parent, const struct
 		}
 	}
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && !b->nomem; c = clu_node_next(c, NULL))
-		if (strcmp(clu_node_name(c), "action") != 0 && !rg_lvs_is_part(c) && !rg_meta_child(parent->meta, clu_node_name(c)))
+		if (strcmp(clu_node_name(c), "action") != 0 && !rg_lvs_is_part(c) &&
+			!rg_meta_child(parent->meta, clu_node_name(c)))
 			add_child(b, parent, &tail, c, depth);
 }
 
@@ -587,7 +591,9 @@ static void clear_shared_non_critical(struct build *b, struct rg_inst *root, con
 		if (i->independent == RG_NON_CRITICAL && used(root, i->key) > 1) {
 			finding(b, x, "non-critical flag for ", i->key, " is being cleared due to multiple references");
 			if (b->gaps->plain)
-				clu_buf_printf(b->gaps->plain, "Non-critical flag for %s is being cleared due to multiple references.\n", i->key);
+				clu_buf_printf(b->gaps->plain,
+					"Non-critical flag for %s is being cleared due to multiple references.\n",
+					i->key);
 			i->independent = RG_INDEPENDENT;
 		}
 }
@@ -628,11 +634,11 @@ static struct rg_inst *take_role(struct build *b, struct rg_inst *root)
 int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 	struct rg_inst **ret, struct clu_buf *findings, struct rg_gaps *gaps)
 {
-	struct rg_gaps unasked;
-	struct build b = { .service = p->xml, .defs = p->defs, .reg = reg, .findings = findings,
-		.gaps = gaps ? gaps : &unasked, .policy = p };
+	struct rg_gaps unasked = { .n_agents = 0 };
+	struct build b = { .service = p->xml, .defs = p->defs, .reg = reg, .findings = findings, .policy = p };
 	struct rg_inst *root;
 
+	b.gaps = gaps ? gaps : &unasked;
 	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL, .type = gaps ? gaps->type : NULL };
 
 	root = build_one(&b, NULL, p->xml);

@@ -294,9 +294,12 @@ void sim_check_heard(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 
 void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const struct clu_action *a)
 {
-	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.member") == 0 && strcmp(a->u.note.to, "ready") == 0 &&
-		strcmp(a->u.note.object, w->node[node].name) == 0)
-		settle_stopped(w, node);
+	bool is_ready = daemon == SIM_RGM && strcmp(a->u.note.event, "rg.member") == 0 && strcmp(a->u.note.to, "ready") == 0;
+
+	/* Another member may get the node's message before the node itself does. */
+	for (unsigned i = 1; is_ready && i <= w->n_nodes; i++)
+		if (w->node[i].d[SIM_RGM].up && strcmp(a->u.note.object, w->node[i].name) == 0)
+			settle_stopped(w, i);
 	if (daemon == SIM_RGM)
 		sim_renames_noted(w, node, a);
 	if (daemon == SIM_RGM)

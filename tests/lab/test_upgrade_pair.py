@@ -27,7 +27,7 @@ def test_node_by_node_while_clients_write():
     ending = life_search.replay(story, settings)
     told = "\n".join(lines)
     assert not ending.failure and ending.story == story, told
-    assert "n1# truncate -s 0 /etc/fstab" in told[:told.index("n2# clusvcadm --drain")], told
+    assert "n1# truncate -s 0 /etc/fstab" in told[:told.index("# clusvcadm --drain n2")], told
     assert "is down" not in told and "skipped" not in told, told
     assert [line.split(None, 1)[1] for line in lines if "runs the new release" in line] == [
         "SEEN: n2 runs the new release", "SEEN: n1 runs the new release"], told

@@ -130,6 +130,7 @@ class Admin:
         self.dead: set[Any] = set()
         self.drained: set[str] = set()
         self.mistaken = False  # a wrong file may be in force
+        self.drafter: Any = None  # the node whose file is a draft
         self.unsure = False  # an update may or may not have been committed
 
     def after(self, seconds: float, end: Callable[[], object]) -> None:

@@ -31,9 +31,10 @@ def draw_shape(dice: random.Random, only: Collection[str] = ()) -> Shape:
                   proxy=dice.choice(SPELLINGS[1:]) if chance(0.5) else "none",
                   disks="ocf" if chance(0.3) else "native", addresses="ocf" if chance(0.2) else "native",
                   enabled=chance(0.5), override=chance(0.4), fstab=chance(0.4), outside=chance(0.5) * (nodes - 1) // 2)
-    # No site can have begun so. Under the last release this database does not listen on such an address, and a
-    # watchdog beside a qdevice is refused.
-    is_new = (shape.db, shape.addresses) == ("native", "ocf") or (shape.quorum, shape.fencing) == ("qnetd", "watchdog")
+    # No site can have begun so. Under the last release this database does not listen on such an address, a
+    # watchdog beside a qdevice is refused, and a script starts before such a disk beside it.
+    is_new = ((shape.db, shape.addresses) == ("native", "ocf") or (shape.quorum, shape.fencing) == ("qnetd", "watchdog")
+              or (shape.disks, shape.nested) == ("ocf", 0))
     return dataclasses.replace(shape, released=0) if is_new else shape
 
 

@@ -119,6 +119,7 @@ def draft(admin: Admin, role: str, *edits: str) -> None:
     node = admin.member(role)
 
     def discard() -> None:
+        admin.drafter = None
         if node.read(CLUSTER_CONF) == text and differing(admin, admin.site.members) == [node.name]:
             admin.log("discards the draft on " + node.name)
             node.write(CLUSTER_CONF, saved, 0o640)
@@ -127,6 +128,7 @@ def draft(admin: Admin, role: str, *edits: str) -> None:
         saved, text = node.read(CLUSTER_CONF), next_version(node, edited(admin, edits))
         admin.log("saves a draft in %s:%s" % (node.name, CLUSTER_CONF))
         node.write(CLUSTER_CONF, text, 0o640)
+        admin.drafter = node
         admin.later(discard)
         admin.quiet = False  # the editing verbs of that node would send the draft
 
@@ -150,7 +152,7 @@ def correct(admin: Admin) -> None:
     """Sends the last right services, nodes and fence devices again, if a mistake is in force."""
     with editing:
         if admin.unsure:
-            admin.read_conf(admin.terminal())
+            admin.read_conf(admin.terminal(but=admin.drafter))
         if admin.site.file_is_right():
             return
         admin.log("corrects the mistake")

@@ -155,7 +155,7 @@ static uint64_t deadline(const void *core)
 	const struct pulse *p = core;
 	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->state == PULSE_PROBING || p->setup.fos;
 	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
-		p->unable_until_ms, p->released_ms, has_jobs ? p->next_job_ms : 0,
+		p->unable_until_ms, p->released_ms, p->backlog_until_ms, has_jobs ? p->next_job_ms : 0,
 		p->found.isolated ? pulse_heartbeat_overdue_ms(p) : 0 };
 	uint64_t first = CLU_NEVER;
 

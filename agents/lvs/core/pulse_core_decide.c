@@ -205,7 +205,8 @@ static const char *why_stop(struct pulse *p)
 		return "local link failure";
 	if (is_cut_off(p) && p->now_ms >= pulse_heartbeat_overdue_ms(p))
 		return why_fitter(p);
-	if (pulse_partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? piranha_wins : !outranks_partner(p)))
+	if (pulse_partner_is(p, PULSE_ACTIVE) && p->now_ms >= p->backlog_until_ms &&
+		(p->partner.piranha ? piranha_wins : !outranks_partner(p)))
 		return "partner active";
 	return why_yield(p);
 }

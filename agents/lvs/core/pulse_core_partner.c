@@ -130,6 +130,8 @@ void pulse_on_heartbeat(struct pulse *p, const struct clu_device *d)
 			pulse_state_names[h.state], "its heartbeat says so", "health=%s", pulse_health_names[h.fitness.health]);
 	/* It may have served while it was silent. */
 	p->announce_due |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
+	if (!p->partner_alive)
+		p->backlog_until_ms = p->now_ms + BACKLOG_MS;
 	follow_partners_start(p, &h);
 	p->partner = h;
 	p->setup.force_active &= !p->setup.fos;

@@ -12,6 +12,7 @@
 #define ANNOUNCE_MS 1000
 #define FAILBACK_AFTER_FAILURE_MS 300000
 #define ANSWER_PAUSE_MS 50
+#define BACKLOG_MS 250
 
 /* The lowest byte of a child's id. */
 enum job { JOB_CHECK,
@@ -49,6 +50,7 @@ struct pulse {
 	uint64_t unable_until_ms, no_failback_until_ms;
 	uint64_t partner_barred_until_ms; /* its start has failed, with the file that it still has */
 	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
+	uint64_t backlog_until_ms; /* heartbeats after a silence may be old: the kernel queues them while ARP gets no answer */
 	uint64_t outranked_ms; /* when yield_ms was set */
 
 	struct pulse_heartbeat sent, partner;

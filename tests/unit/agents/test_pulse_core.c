@@ -193,6 +193,26 @@ static void test_replayed_heartbeats_keep_no_dead_router_alive(void **state)
 	end(&w);
 }
 
+static void test_heartbeats_from_before_a_lost_link_stop_nothing(void **state)
+{
+	struct sim_packet queued;
+	struct sim_pair w;
+
+	begin(&w, 6, 0);
+	w.cut[0] = w.cut[1] = true;
+	sim_pair_pass(&w, SIM_PAIR_KEEPALIVE_MS + 50);
+	queued = w.r[0].last_sent;
+	sim_pair_links(&w, 0, PULSE_UNABLE);
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 1);
+	sim_pair_deliver(&w, queued);
+	sim_pair_deliver(&w, w.r[0].last_sent);
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 1);
+	assert_int_equal(w.r[1].starts, 1);
+	end(&w);
+}
+
 static void test_partner_that_runs_piranha(void **state)
 {
 	struct sim_packet running = { .to = 1, .len = 4 };
@@ -506,6 +526,7 @@ int main(void)
 		cmocka_unit_test(test_links),
 		cmocka_unit_test(test_split_heals_and_a_restart_of_pulse_stops_nothing),
 		cmocka_unit_test(test_replayed_heartbeats_keep_no_dead_router_alive),
+		cmocka_unit_test(test_heartbeats_from_before_a_lost_link_stop_nothing),
 		cmocka_unit_test(test_partner_that_runs_piranha),
 		cmocka_unit_test(test_partner_that_runs_piranhas_fos),
 		cmocka_unit_test(test_failed_service_of_fos_moves_after_its_stop),

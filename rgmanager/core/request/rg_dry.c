@@ -139,7 +139,8 @@ static void forget_others(const struct rg *rg, struct rg *c, const char *svc)
 		bool moves = rg_state_active(was->state) && was->state != RG_STARTED && strcmp(was->name, svc) != 0;
 		struct rg_svc *s = moves ? rg_svc_find(&c->cluster, was->name) : NULL;
 
-		if (s)
+		/* One that was starting, and ends elsewhere, is moved by the command. */
+		if (s && (was->state != RG_STARTING || s->owner == was->owner))
 			s->local->n_moves = 0;
 	}
 }

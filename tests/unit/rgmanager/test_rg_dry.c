@@ -94,6 +94,21 @@ static void a_mount_that_the_service_took_over_ends_with_its_stop(void **state)
 	w_free(w);
 }
 
+static void a_drain_moves_a_service_that_is_just_starting_there(void **state)
+{
+	struct world *w = w_new(ONE("domain='d' autostart='0'"));
+	const Hawser__RgAnswer *a;
+
+	w_boot_all(w, 3);
+	w->hold_children = true;
+	w_op(w, 1, "enable", WEB, 1);
+	w_expect(w, WEB, RG_STARTING, 1);
+	a = dry(w, 2, "drain", "", 1);
+	assert_true(a->n_history);
+	assert_string_equal(a->history[a->n_history - 1]->to, "n2");
+	w_free(w);
+}
+
 static void a_primary_fails_back_to_a_copy_that_starts(void **state)
 {
 	struct world *w = w_new(HEAD("1") DOMAINS
@@ -205,6 +220,7 @@ int main(void)
 		cmocka_unit_test(a_move_takes_along_what_depends_on_it),
 		cmocka_unit_test(a_refused_definition_keeps_the_service_where_it_is),
 		cmocka_unit_test(a_mount_that_the_service_took_over_ends_with_its_stop),
+		cmocka_unit_test(a_drain_moves_a_service_that_is_just_starting_there),
 		cmocka_unit_test(a_primary_fails_back_to_a_copy_that_starts),
 		cmocka_unit_test(what_is_refused_is_refused_with_the_same_reason),
 		cmocka_unit_test(a_lost_node_keeps_services_from_starting),

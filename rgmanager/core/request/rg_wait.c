@@ -215,9 +215,10 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 	} else if (s->hides_data && rg_refusal(s)) {
 		clu_buf_printf(wait, "an operator on %s, and does not fail over. At the last update, %s", rg_node_name(rg, s->owner),
 			rg_refusal(s));
-		clu_buf_printf(&remedy->text, "disable %s, copy the data to the disk if needed, then enable it; or undo the update; "
-					      "or, for a process outside of the service, end it and repeat the update",
-			s->name);
+		clu_buf_printf(&remedy->text,
+			"clusvcadm -d %s, copy the data to the disk unless that has the right ones, then clusvcadm -e %s; "
+			"or undo the update; or, for a process outside of the service, end it and repeat the update",
+			s->name, s->name);
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
 		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));

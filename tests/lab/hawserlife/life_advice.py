@@ -110,6 +110,22 @@ class Advice:
         self.first_shown = {command: when for command, when in self.first_shown.items() if command in advised}
         return False
 
+    def awaiting_their_disk(self) -> list[Any]:
+        """The services that run on, since the disk of an update would hide what they have written without it."""
+        nodes = self.admin.running()
+        status = self.admin.ask_json(nodes[0], "clustat") if nodes else None
+        return [s for s in (status or {}).get("services", ())
+                if s["state_name"] == "started" and "holds the data of a running process" in (s["waits_for"] or "")]
+
+    def return_to_disk(self) -> bool:
+        """What was written during a mistake is given up. True: something was typed."""
+        services = self.awaiting_their_disk() if self.admin.site.file_is_right() else []
+        commands = [c for s in services for c in commands_in(s["remedy"], [s["name"], s["name"].partition(":")[2]])
+                    if self.is_due(c)]
+        for command in commands:
+            self.type(self.admin.terminal(), command)
+        return bool(commands)
+
     def applies(self, command: Command, text: str) -> bool:
         """Heeds the condition with which a node that has booted alone advises to fence its peer.
 

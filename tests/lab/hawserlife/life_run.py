@@ -240,6 +240,8 @@ class Life:
             return 3, "node away", "%s has not returned" % " and ".join(away)
         if not self.site.file_is_right():
             return 3, "mistake stays", "the corrected file is refused"
+        if self.advice.awaiting_their_disk():
+            return 3, "update refused", "a service runs without its disk"
         if differing := life_updates.differing(admin, self.site.members):
             return 4, "other file", "the file of %s is not the one that was sent last" % " and ".join(differing)
         if self.site.shape.replicated and (behind := life_copies.out_of_sync(admin)):
@@ -287,7 +289,8 @@ class Life:
             time.sleep(1)
             if time.time() > begun + self.limits.look:
                 if (self.switch_on(self.limits.look) or self.advice.remember() or self.advice.follow()
-                        or self.start_again() or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
+                        or self.advice.return_to_disk() or self.start_again()
+                        or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
                     deadline = max(deadline, time.time() + self.limits.remedy)
                 if not self.admin.away():
                     self.attempt(lambda: life_updates.correct(self.admin))

@@ -161,8 +161,8 @@ static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 	}
 	for (size_t i = 0; i < o->n_given_up; i++)
 		json_array_append_new(given_up, clu_json_text(o->given_up[i]));
-	return json_pack("{s:o, s:o, s:o, s:I, s:b, s:I, s:b, s:b}", "nodes", nodes, "findings", findings,
-		"given_up", given_up, "maintenance_steady", o->maintenance_steady,
+	return json_pack("{s:o, s:o, s:o, s:b, s:b, s:I, s:b, s:I, s:b}", "nodes", nodes, "findings", findings,
+		"given_up", given_up, "maintenance_steady", o->maintenance_steady, "maintenance_ends", o->maintenance_ends,
 		"maintenance_since", (json_int_t)(o->maintenance_us / 1000000), "tie_breaker", o->tie_breaker, "tie_winner",
 		(json_int_t)(o->tie_breaker ? tie_winner() : 0), "locked", o->locked);
 }

@@ -205,7 +205,7 @@ static void maintenance(struct problems *p)
 	problem_cause(f, "no service is checked, and none fails over");
 	if (!is_set(p->outlook, "maintenance_steady"))
 		problem_cause(f, "%s", phase);
-	if (strncmp(phase, "ends", strlen("ends")) != 0) {
+	if (!is_set(p->outlook, "maintenance_ends")) {
 		problem_remedy(f, "when the work is done: ccs_tool maintenance off");
 		clu_finding_action(f, CLU_DO_END_MAINTENANCE);
 	} else {

@@ -41,6 +41,9 @@ def test_a_service_runs_on_while_all_daemons_restart():
                  "the dry run to name the missing node")
         other.run("ccs_tool", "maintenance", "off", timeout=30, check=True)
         wait_clustat(cluster, other, "Maintenance: ends; waits for " + owner.name)
+        listed = json.loads(other.run("clustat", "--problems", "--json").out)["problems"]
+        notice = next(p for p in listed if "maintenance mode" in p["title"])
+        assert notice["since"] > 0 and "asked for already" in notice["remedy"], notice
         owner.run("rgmanager", check=True)
         wait_clustat(cluster, other, "Maintenance:", there=False)
         assert not cluster.wait_service(W, owner=owner.name).flags

@@ -149,6 +149,7 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	o.maintenance_us = rg_maintenance_since_us(rg);
 	o.tie_breaker = has_tie_breaker(c->rm);
 	o.maintenance_steady = rg_maintenance_is_steady(c);
+	o.maintenance_ends = c->maintenance && c->maintenance != RG_MAINT_ON;
 	o.locked = c->locked;
 	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, outlook), &o.base, &all.packed);
 	a.done = true;

@@ -199,6 +199,14 @@ static void a_dangerous_remedy_has_its_warning(void **state)
 	json_decref(result);
 }
 
+static void the_end_of_maintenance_mode_is_not_advised_twice(void **state)
+{
+	json_t *result = judge("{'cluster':{'maintenance':'x'},'outlook':{'maintenance_ends':true}}");
+
+	assert_non_null(strstr(text_of(json_array_get(GET(result, "problems"), 0), "remedy"), "asked for already"));
+	json_decref(result);
+}
+
 static void a_remedy_has_all_its_steps(void **state)
 {
 	static const char *const rows[][2] = {
@@ -343,6 +351,7 @@ int main(void)
 		cmocka_unit_test(only_a_silent_victim_may_be_confirmed_off),
 		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
 		cmocka_unit_test(a_freeze_is_not_dated_by_the_start),
+		cmocka_unit_test(the_end_of_maintenance_mode_is_not_advised_twice),
 		cmocka_unit_test(a_remedy_has_all_its_steps),
 		cmocka_unit_test(the_loss_of_n1_is_judged_by_all_three_questions),
 	};

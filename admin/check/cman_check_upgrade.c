@@ -284,16 +284,16 @@ static void check_stray_servers(const struct boot_units *units, struct cman_find
 	static const char remedy[] =
 		"before any node is drained, stop and disable that server on each node that does not run the service";
 	char folder[PATH_MAX];
-	int r = find_server(units, false, folder);
+	int stray = find_server(units, false, folder), r = stray ? stray : find_server(units, true, folder);
 
 	if (r < 0)
 		cman_check_add(ret, "servers", CMAN_UNSURE, NULL, "the mount points of the services were not examined: %s", strerror(-r));
-	else if (r > 0)
+	else if (stray)
 		cman_check_add(ret, "servers", CMAN_FAULT, remedy,
 			"process %d keeps data in %s, where a service mounts its disk. On a node with an earlier release, such a "
 			"server fails the service's start, and takes the clients' writes meanwhile.",
 			r, folder);
-	else if ((r = find_server(units, true, folder)) > 0)
+	else if (r)
 		cman_check_add(ret, "servers", CMAN_DOUBT, remedy,
 			"process %d serves the data on the disk in %s. The other nodes cannot be examined from here. If the same "
 			"server runs on one that has an earlier release, it takes the clients' writes when the service moves there.",

@@ -60,7 +60,7 @@ static bool has_hash(void *hash, const struct rg_resource *r)
 	return rg_identity_hash(r->identity) == *(uint64_t *)hash;
 }
 
-/* A node that has left gives no new answer. A resource that the update adds may be the barred one under another name. */
+/* A node that has left gives no new answer, so its bar ends when the service no longer has the resource. */
 static void drop_former_bars(struct rg_svc *s, const struct rg_node *n, const struct rg_policy *next)
 {
 	struct rg_obstacle *o = n->answers ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
@@ -88,6 +88,7 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 		s->gains |= gains;
 		s->keeps_node = false;
 		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
+		/* An added resource may be the barred one under another name. */
 		for (unsigned k = 0; k < c->n_nodes && s->n_obstacles && !gains; k++)
 			drop_former_bars(s, &c->nodes[k], p);
 		if (p && (s->planned || s->state == RG_STOPPED || gains))

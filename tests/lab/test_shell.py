@@ -188,13 +188,13 @@ def test_join_and_leave_when_the_core_wants(nodes):
 
 
 def test_kill_node(nodes):
-    n1, n2 = nodes[:2]
-    for node in (n1, n2):
+    n1, n2, n3 = nodes
+    for node in nodes:  # the request is dropped if the ring changes, so n3 must have joined
         start(node)
-    wait_group([n1, n2])
+    wait_group(nodes)
     assert ask(n1, "killnode 2").code == 0
     wait_for(lambda: not n2.pids_of("corosync"), "the end of corosync on n2")
-    wait_group([n1], left="2:node")
+    wait_group([n1, n3], left="2:node")
 
 
 def test_a_node_that_hung(nodes):

@@ -127,6 +127,17 @@ static bool lacks_server(const struct problems *p, const char *node)
 	return GET(GET(disks(p, "servers"), node), "error");
 }
 
+/* It may be too busy for the question, and still serve. */
+static json_t *silent_server(struct problems *p, const char *node, const char *name)
+{
+	json_t *f = problem_add(p, PROBLEM_FAULT, "export-missing", ABOUT("node", node, "export", name),
+		"%s does not answer for its export %s", node, name);
+
+	problem_remedy(f, "check the network and the load of %s, and read /var/log/cluster/gnbd_serv.log there", node);
+	clu_finding_action(f, CLU_DO_READ_LOG, node);
+	return f;
+}
+
 static void other_server(struct problems *p, const char *node, const json_t *answer)
 {
 	const json_t *exports = GET(answer, "exports"), *disk;
@@ -139,7 +150,7 @@ static void other_server(struct problems *p, const char *node, const json_t *ans
 
 		if (!is_set(disk, "imported") || !GET(GET(disk, "servers"), node) || problems_find(exports, "name", name))
 			continue;
-		f = missing_export(p, node, name, exports);
+		f = is_set(answer, "timed_out") ? silent_server(p, node, name) : missing_export(p, node, name, exports);
 		if (!exports)
 			problem_cause(f, "%s", text_of(answer, "error"));
 	}

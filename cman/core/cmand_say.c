@@ -103,8 +103,8 @@ static bool add_missing(const struct cmand_core *c, struct clu_buf *ret)
 		if (here)
 			continue;
 		any = true;
-		clu_buf_printf(ret, "%s is in the cluster but runs no cmand, so its corosync.conf cannot be written: start "
-			"it there with \"cmand\"\n", name_of(c, c->q_nodes[i], buf));
+		clu_buf_printf(ret, "%s is in the cluster but runs no cmand or is stalled, so its corosync.conf cannot be written: "
+			"if this lasts, start it there with \"cmand\"\n", name_of(c, c->q_nodes[i], buf));
 	}
 	return any;
 }

@@ -37,10 +37,12 @@ static int ask(struct import_server *s, const Hawser__GnbdRequest *q, unsigned d
 	const unsigned connect_ms = deadline_ms < IMPORT_DEADLINE_MS ? deadline_ms : IMPORT_DEADLINE_MS;
 	int e = gnbd_remote_open(&r, s->host, s->port, &s->self.id, connect_ms, why);
 
+	s->timed_out = e == -ETIMEDOUT;
 	if (e < 0)
 		return 1;
 	r.until_ms = nbd_now_ms() + deadline_ms;
 	e = gnbd_remote_ask(&r, q, ret, &answered, why);
+	s->timed_out = e == -ETIMEDOUT;
 	gnbd_remote_close(&r);
 	return e < 0 ? IMPORT_EXIT_SERVER : 0;
 }
@@ -148,7 +150,7 @@ static const char *health_text(const Hawser__GnbdExport *e)
 	return e->invalid ? "it is being opened or removed" : "ok";
 }
 
-static void print_health_json(const Hawser__GnbdAnswer *a, const char *error)
+static void print_health_json(const Hawser__GnbdAnswer *a, const char *error, bool timed_out)
 {
 	json_t *exports = a ? json_array() : NULL, *all;
 
@@ -163,7 +165,7 @@ static void print_health_json(const Hawser__GnbdAnswer *a, const char *error)
 	if (a)
 		all = json_pack("{s:o,s:b}", "exports", exports, "complete", a->complete);
 	else
-		all = json_pack("{s:o}", "error", clu_json_text(error));
+		all = json_pack("{s:o,s:b}", "error", clu_json_text(error), "timed_out", timed_out);
 	clu_json_print(stdout, all);
 	json_decref(all);
 }
@@ -179,7 +181,7 @@ int import_health(struct import_server *s, bool json)
 	q.override = true;
 	code = ask(s, &q, IMPORT_HEALTH_MS, &a, &why);
 	if (json)
-		print_health_json(a, clu_buf_text(&why));
+		print_health_json(a, clu_buf_text(&why), s->timed_out);
 	else if (code)
 		gnbd_error("%s", clu_buf_text(&why));
 	for (size_t i = 0; a && !json && i < a->n_exports; i++)

@@ -16,6 +16,7 @@ struct import_server {
 	const char *host;
 	uint16_t port;
 	bool standalone;
+	bool timed_out; /* at the last question */
 	struct gnbd_self self;
 };
 

@@ -102,6 +102,7 @@ static void each_state_has_its_problems(void **state)
 		{ "{'disks':{'clashes':[{'name':'b','other':'a'}]}}", "The iSCSI disks a and b have the same id" },
 		{ DISK("'imported':true", "'exports':[{'name':'a','gone':true}]"), "The export a of n2 fails requests" },
 		{ DISK("'imported':true", "'error':'refused'"), "n2 does not export a, which other nodes import" },
+		{ DISK("'imported':true", "'error':'late','timed_out':true"), "n2 does not answer for its export a" },
 		{ DISK("'imported':true", "'exports':[],'complete':false"), "" },
 		{ DISK("'users':{'web':true}", "'exports':[]"), "1 service would not survive the loss of n2" },
 		{ DISK("'users':{'web':true},'multipath':true", "'exports':[]"), "" },

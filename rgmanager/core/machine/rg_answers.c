@@ -8,6 +8,7 @@
  *
  * A node's answers end with its fencing. If it leaves in order, what it has last found active stays a bar: a shutdown unmounts
  * disks only later. An operator's enable overrules such a bar. So does the failover of a service that has had the resource.
+ * No node would repeat such a bar, or the refusal of a mount after its server has stopped. So the ledger file keeps both.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -60,13 +61,27 @@ static bool has_hash(void *hash, const struct rg_resource *r)
 	return rg_identity_hash(r->identity) == *(uint64_t *)hash;
 }
 
-/* A node that has left gives no new answer, so its bar ends when the service no longer has the resource. */
-static void drop_former_bars(struct rg_svc *s, const struct rg_node *n, const struct rg_policy *next)
+const struct rg_obstacle *rg_bar_left_by(const struct rg_svc *s, const struct rg_node *n)
 {
-	struct rg_obstacle *o = n->answers ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
+	return n->answers || s->gone ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
+}
 
-	if (o && !rg_each_resource(next, has_hash, &o->resource))
-		rg_obstacles_drop(s, n->nodeid, RG_ACTIVE_THERE);
+static void follow_resource(struct rg *rg, struct rg_svc *from, struct rg_obstacle bar)
+{
+	/* An added disk may be the barred one under another name. */
+	if (from->disk_since != rg->cluster.version)
+		rg_obstacles_drop(from, bar.nodeid, RG_ACTIVE_THERE);
+	for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
+		if (rg_each_resource((*s)->policy, has_hash, &bar.resource) && rg_obstacle_set(*s, &bar) < 0)
+			rg->error = -ENOMEM;
+}
+
+void rg_bars_renew(struct rg *rg)
+{
+	for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
+		for (unsigned k = 0; k < rg->cluster.n_nodes && (*s)->n_obstacles; k++)
+			if (rg_bar_left_by(*s, &rg->cluster.nodes[k]))
+				follow_resource(rg, *s, *rg_bar_left_by(*s, &rg->cluster.nodes[k]));
 }
 
 static bool is_gained(void *old, const struct rg_resource *r)
@@ -88,9 +103,6 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 		s->gains |= gains;
 		s->keeps_node = false;
 		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
-		/* An added resource may be the barred one under another name. */
-		for (unsigned k = 0; k < c->n_nodes && s->n_obstacles && !gains; k++)
-			drop_former_bars(s, &c->nodes[k], p);
 		if (p && (s->planned || s->state == RG_STOPPED || gains))
 			rg_plan_answers(rg, s);
 	}
@@ -140,7 +152,19 @@ int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret)
 	return ret->error;
 }
 
-int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from)
+/* A group that has placed the service knows better than a file, and so does a member about its own node. */
+static bool is_restored(struct rg *rg, struct rg_svc *s, const struct rg_obstacle *o)
+{
+	const struct rg_node *n = clu_conf_node_name(rg->cluster.rm->conf, o->nodeid) ? rg_node_get(rg, o->nodeid) : NULL;
+
+	if (!n || s->gone || s->owner || s->last_owner)
+		return false;
+	if (o->kind == RG_DATA_IN_USE)
+		s->hides_data = o->nodeid;
+	return o->kind == RG_ACTIVE_THERE && !n->present && rg_each_resource(s->policy, has_hash, (void *)&o->resource);
+}
+
+int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from, bool of_file)
 {
 	Hawser__RgObstacles *all = hawser__rg_obstacles__unpack(NULL, bytes->len, bytes->data);
 
@@ -153,7 +177,8 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 			e->outlasts_stop, "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
-		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && rg_obstacle_set(s, &o) < 0)
+		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && (!of_file || is_restored(rg, s, &o)) &&
+			rg_obstacle_set(s, &o) < 0)
 			rg->error = -ENOMEM;
 	}
 	hawser__rg_obstacles__free_unpacked(all, NULL);

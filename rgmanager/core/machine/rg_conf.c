@@ -80,6 +80,7 @@ static void renew_services(struct rg *rg, bool by_update)
 		else
 			s->gone = false;
 	}
+	rg_bars_renew(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 

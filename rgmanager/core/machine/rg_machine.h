@@ -11,6 +11,7 @@
 #include "rg_proto.h"
 
 /* rg_answers.c */
+const struct rg_obstacle *rg_bar_left_by(const struct rg_svc *s, const struct rg_node *n); /* NULL also while the node answers */
 void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret); /* appends to RgObstacles */
 
 /* rg_apply.c */

@@ -15,11 +15,12 @@ void rg_plan_answers(struct rg *rg, struct rg_svc *s); /* its next start is a pl
 void rg_hand_back(struct rg *rg, struct rg_svc *s); /* the same, after a time in which an operator may have worked on it */
 bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s); /* false: a round is open, and its end brings an evaluation */
 void rg_answers_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
+void rg_bars_renew(struct rg *rg); /* after that: those of nodes that have left go to the services that have the resource now */
 void rg_answers_void(struct rg *rg, struct rg_node *n, bool all); /* all: also what it has found active */
 void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s); /* those of nodes that have left in order */
 void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why); /* its start has failed on its owner */
 int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret);
-int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from); /* from: 0 for a snapshot */
+int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from, bool of_file); /* from 0: as packed */
 
 /* rg_in_place.c */
 bool rg_stop_keeps_node(const struct rg_cluster *c, const struct rg_svc *s, const Hawser__RgMessage *m); /* m reports the stop */

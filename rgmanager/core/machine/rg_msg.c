@@ -248,7 +248,7 @@ static int cluster_load(struct rg *rg, const Hawser__RgSnapshot *src)
 	rg->recoveries_due = true;
 	r = rg_decisions_merge(rg, &src->decisions, true);
 	if (r == 0 && src->obstacles.len)
-		r = rg_obstacles_load(rg, &src->obstacles, 0);
+		r = rg_obstacles_load(rg, &src->obstacles, 0, false);
 	return r == 0 && src->syncs.len ? rg_syncs_load(dst, &src->syncs) : r;
 }
 

@@ -146,7 +146,7 @@ static void replace_obstacles(struct rg *rg, uint32_t nodeid, const Hawser__RgMe
 		for (enum rg_obstacle_kind kind = first; kind < end; kind++)
 			rg_obstacles_drop(c->svcs[i], nodeid, kind);
 	}
-	if (rg_obstacles_load(rg, &m->obstacles, nodeid) < 0)
+	if (rg_obstacles_load(rg, &m->obstacles, nodeid, false) < 0)
 		rg->stats.bad_messages++;
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		if (weight_on(c->svcs[i], nodeid, first, end) < before[i])

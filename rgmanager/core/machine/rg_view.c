@@ -8,8 +8,8 @@
 /* Or may, by a migration whose end is not known. */
 static bool owns_something(const struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if ((rg->cluster.svcs[i]->owner == nodeid && rg_state_active(rg->cluster.svcs[i]->state)) || rg->cluster.svcs[i]->moving == nodeid)
+	for (struct rg_svc *const *s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
+		if (((*s)->owner == nodeid && rg_state_active((*s)->state)) || (*s)->moving == nodeid)
 			return true;
 	return false;
 }
@@ -80,7 +80,7 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 		return;
 	set_lost(rg, n, how);
 	/* What only this group knows is forgotten when its last member dies: fenced hears of it at once. */
-	rg_peer(rg, n)->ask_ms = rg->now_ms + (how == CLU_LEFT_PROCESS || !rg_fenced_will_deal(rg, n->nodeid) ? 0 : RG_ASK_FENCE_MS);
+	rg_peer(rg, n)->ask_ms = rg->now_ms + (how == CLU_LEFT_NODE && rg_fenced_will_deal(rg, n->nodeid) ? RG_ASK_FENCE_MS : 0);
 	rg_note_node(rg, CLU_WARNING, "rg.lost", n->nodeid, "member", "lost",
 		how == CLU_LEFT_NODE ? "its machine or corosync failed" : "its rgmanager died and left services behind");
 	if (n->fenced_here)
@@ -107,12 +107,12 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 		if (s->moving == l->nodeid)
 			rg_ledger_apply(s, l->nodeid, RG_L_NODE_LOST);
 	}
-	rg_event_node(rg, n->nodeid, false, l->how == CLU_LEFT_CLEAN ||
-		(l->how == CLU_LEFT_PROCESS && !owns_something(rg, n->nodeid)));
+	rg_event_node(rg, n->nodeid, false,
+		l->how == CLU_LEFT_CLEAN || (l->how == CLU_LEFT_PROCESS && !owns_something(rg, n->nodeid)));
 	if (l->how == CLU_LEFT_CLEAN) {
 		n->left_behind = n->left_behind || owns_something(rg, n->nodeid);
-		rg_note_node(rg, CLU_INFO, "rg.member", n->nodeid, "member", "left", n->left_behind ?
-			"its rgmanager ended in order; frozen services of it run on there" : "its rgmanager ended in order");
+		rg_note_node(rg, CLU_INFO, "rg.member", n->nodeid, "member", "left",
+			n->left_behind ? "its rgmanager ended in order; frozen services of it run on there" : "its rgmanager ended in order");
 		return;
 	}
 	lost(rg, n, l->how, was_here);
@@ -173,9 +173,9 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		if (!n)
 			continue;
 		n->present = true;
-		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
+		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = n->known_off = false;
+		rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
 		n->quorum = 0;
-		n->known_off = false;
 		rg_peer(rg, n)->silent = 0;
 		/* It is back: it gets the time to say that it has stopped everything. */
 		if (n->lost)
@@ -214,13 +214,15 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 
 bool rg_may_run_services(const struct rg *rg, const struct rg_node *n)
 {
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_bar_left_by(rg->cluster.svcs[i], n))
+			return true;
 	return rg_noted_at(rg, n->nodeid) || rg_maintenance_misses(&rg->cluster, n);
 }
 
-static void off_since_before(struct rg *rg, struct rg_node *n)
+static void absent_node_is_off(struct rg *rg, struct rg_node *n)
 {
-	if (n->present || n->lost || !rg_may_run_services(rg, n))
-		return;
+	rg_answers_void(rg, n, true);
 	n->left_behind = false;
 	rg_left_over(rg, n, NULL);
 }
@@ -230,12 +232,11 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 	struct rg_node *n = rg_node_get(rg, m->nodeid);
 	struct clu_lost_report report = { .nodeid = m->nodeid, .seq = m->number, .how = m->how, .past = m->old_fencing };
 
-	if (n && m->standing) {
-		off_since_before(rg, n);
+	if (n && m->standing && !n->present && !n->lost && rg_may_run_services(rg, n))
+		absent_node_is_off(rg, n);
+	if (!n || m->standing)
 		return;
-	}
-	switch (n ? clu_lost_judge(&report, (struct clu_lost_node) { .present = n->present, .lost = n->lost }, &n->fence_seq) :
-		CLU_LOST_IGNORED) {
+	switch (clu_lost_judge(&report, (struct clu_lost_node){ .present = n->present, .lost = n->lost }, &n->fence_seq)) {
 	case CLU_LOST_IGNORED:
 		rg->stats.ignored++;
 		break;
@@ -255,10 +256,8 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		n->fenced_here = true;
 		break;
 	case CLU_LOST_ABSENT:
-		rg_answers_void(rg, n, true);
 		rg_stop_failures_end(rg, n->nodeid, true);
-		n->left_behind = false;
-		rg_left_over(rg, n, NULL);
+		absent_node_is_off(rg, n);
 		break;
 	}
 }

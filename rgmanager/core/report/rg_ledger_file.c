@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The ledger on disk. RG_LEDGER_FILE has the entries that nobody would report or fence after a crash of all members: those of
- * failed services, and of frozen ones whose rgmanager has ended. It also has the drained nodes (rg_drain.c). This node's own
- * entries are in its records of definitions (rg_definition.c), so a failover writes no file.
+ * failed services, and of frozen ones whose rgmanager has ended. It also has the drained nodes (rg_drain.c) and lasting bars
+ * (rg_answers.c). This node's own entries are in its records of definitions (rg_definition.c), so a failover writes no file.
  *
  *     the entries change   each member rewrites its file
  *     a node leaves        it waits until they have           RG_M_KEPT
@@ -97,21 +97,36 @@ static bool is_unattended(const struct rg *rg, const struct rg_entry *claim)
 	return !rg_takes_part(rg_node_find(&rg->cluster, claim->nodeid)) || (s && rg_is_in_left_digest(rg, s, claim->nodeid));
 }
 
+static void pack_bars(const struct rg_cluster *c, struct clu_buf *ret)
+{
+	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs && ret->len < MAX_BYTES / 2; s++) {
+		if ((*s)->hides_data && !(*s)->gone)
+			rg_obstacle_pack(*s, &(struct rg_obstacle){ (*s)->hides_data, .kind = RG_DATA_IN_USE }, ret);
+		for (unsigned k = 0; k < c->n_nodes && (*s)->n_obstacles; k++)
+			if (rg_bar_left_by(*s, &c->nodes[k]))
+				rg_obstacle_pack(*s, rg_bar_left_by(*s, &c->nodes[k]), ret);
+	}
+}
+
 static void pack_summary(const struct rg *rg, struct clu_buf *ret)
 {
 	const struct rg_cluster *c = &rg->cluster;
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	struct clu_buf bars = CLU_BUF_INIT;
 	uint32_t drained[RG_MAX_NODES];
 
 	pack_services(rg, ret);
+	pack_bars(c, &bars);
+	m.obstacles = (ProtobufCBinaryData){ bars.len, (uint8_t *)bars.data };
 	m.version = ret->len ? c->version : 0;
 	m.drains = c->drains;
 	m.drained = drained;
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		if (c->nodes[i].drained)
 			drained[m.n_drained++] = c->nodes[i].nodeid;
-	if (m.version || m.drains)
-		clu_pb_pack(ret, &m.base);
+	clu_pb_pack(ret, &m.base);
+	ret->error = bars.error ? bars.error : ret->error;
+	clu_buf_free(&bars);
 	for (unsigned i = 0; i < c->claims.n; i++)
 		if (c->claims.list[i].nodeid != rg->self && is_unattended(rg, &c->claims.list[i]))
 			pack_entry(&c->claims.list[i], ret);

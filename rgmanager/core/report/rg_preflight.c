@@ -200,6 +200,7 @@ static void add_finding(struct rg *rg, struct findings *all, const char *svc, co
 	f.file = (char *)subject;
 	f.svc = (char *)svc;
 	f.at_boot = q && q->answer == CLU_A_AT_BOOT;
+	f.stops = q && q->question == CLU_Q_DAEMON;
 	f.digest = q ? q->digest : 0;
 	if (all->n++ < MAX_FINDINGS)
 		clu_pb_add(&all->packed, CLU_PB_FIELD(rg_preflight, findings), &f.base, NULL);

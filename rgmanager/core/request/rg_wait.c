@@ -260,8 +260,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	}
 	if (s->hides_data && waiting) {
-		clu_buf_printf(wait, "an operator on %s", rg_node_name(rg, s->last_owner));
-		clu_buf_str(&remedy->text, "unless the update is undone, copy the data in its new mount point to the disk; then ");
+		clu_buf_printf(wait, "an operator on %s", rg_node_name(rg, s->hides_data));
+		clu_buf_str(&remedy->text, "copy the data in its new mount point to the disk, unless that has the right ones; then ");
 		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 		return true;
 	}

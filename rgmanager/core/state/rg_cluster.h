@@ -150,7 +150,7 @@ struct rg_svc {
 	struct rg_obstacle *obstacles; /* rg_answer.h */
 	unsigned n_obstacles;
 	bool gains; /* an update adds a resource that it may not have started yet */
-	bool hides_data; /* an update adds a mount over data in use. The stop ends that use, so only an enable starts it again */
+	uint32_t hides_data; /* the node where an update adds a mount over data in use; 0: none. Only an enable starts it again */
 	bool planned; /* nothing of it starts before all members have answered anew */
 	uint64_t round; /* of answers that it waits for; 0: none */
 	bool keeps_node; /* it may start on last_owner although a node is lost (rg_in_place.c) */

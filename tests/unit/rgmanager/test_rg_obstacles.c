@@ -143,6 +143,84 @@ static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void *
 	w_free(w);
 }
 
+static struct world *checked_with_ledger(const char *conf)
+{
+	struct world *w = w_new(conf);
+
+	w->with_preflight = w->keep_ledger = true;
+	w_boot_all(w, 3);
+	for (unsigned n = 1; n <= 3; n++)
+		enable(w, n);
+	check_again(w, NULL);
+	return w;
+}
+
+static void a_refused_mount_is_not_made_at_a_start_of_all_nodes(void **state)
+{
+	struct world *w = checked_with_ledger(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL);
+
+	assert_int_equal(move(w, "relocate", DB, 2), RG_ESUCCESS);
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, "v");
+	for (int boot = 0; boot < 2; boot++) {
+		for (unsigned n = 1; n <= 3; n++)
+			w_ends(w, n);
+		w_boot_all(w, 3);
+		check_again(w, NULL);
+		assert_false(w_logged(w, "start fs:f"));
+	}
+	assert_non_null(strstr(w_told(w, 1, DB)->wait, "an operator on n2"));
+	assert_int_equal(move(w, "enable", DB, 1), RG_ESUCCESS);
+	for (unsigned n = 3; n >= 1; n--)
+		w_ends(w, n);
+	w_boot_all(w, 3);
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void the_bar_of_a_node_that_has_left_outlasts_all_other_members(void **state)
+{
+	for (int returns = 0; returns < 2; returns++) {
+		struct world *w = checked_with_ledger(HEAD("1") DOMAINS TAIL);
+
+		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+		answer_all(w, MISPLACED);
+		w_ends(w, 2);
+		w_ends(w, 1);
+		w_ends(w, 3);
+		w_up(w, 1);
+		w_up(w, 3);
+		check_again(w, NULL);
+		assert_false(w_logged(w, "start fs:f"));
+		if (returns)
+			w_up(w, 2);
+		else
+			w_fenced(w, 2, "agent");
+		check_again(w, NULL);
+		w_expect(w, DB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
+static void the_bar_of_a_node_that_has_left_follows_the_disk(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, MISPLACED);
+	w_ends(w, 2);
+	w_config(w, HEAD("3") DOMAINS "<service name='db'/><service name='web' domain='d'>"
+				      "<fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>" TAIL);
+	check_again(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
+	assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
+	w_fenced(w, 2, "agent");
+	check_again(w, NULL);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_removed_disk_inside_the_mount_point_is_no_excuse(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'>"
@@ -595,6 +673,9 @@ int main(void)
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
 		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
+		cmocka_unit_test(a_refused_mount_is_not_made_at_a_start_of_all_nodes),
+		cmocka_unit_test(the_bar_of_a_node_that_has_left_outlasts_all_other_members),
+		cmocka_unit_test(the_bar_of_a_node_that_has_left_follows_the_disk),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),

@@ -18,6 +18,7 @@
 #include "clu_clock.h"
 #include "clu_mix.h"
 #include "clu_path.h"
+#include "clu_running.h"
 #include "clu_store.h"
 #include "ip_owner.h"
 #include "ip_params.h"
@@ -375,6 +376,9 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return user(arguments[0]);
 	case CLU_Q_UNIT:
 		return unit(arguments[0]);
+	case CLU_Q_DAEMON:
+		snprintf(detail, sizeof(detail), "%s", arguments[0]);
+		return clu_running(arguments[0]) ? CLU_A_PRESENT : CLU_A_NOT_RUNNING;
 	case CLU_Q_PORTS:
 		return preflight_ports(arguments, digest, detail);
 	case CLU_Q_BOOT_UNIT:

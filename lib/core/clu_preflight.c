@@ -27,6 +27,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_ADDRESS] = "network of",
 		[CLU_Q_USER] = "user",
 		[CLU_Q_UNIT] = "unit",
+		[CLU_Q_DAEMON] = "daemon",
 		[CLU_Q_IDLE_UNIT] = "unit",
 		[CLU_Q_BOOT_UNIT] = "unit",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
@@ -82,6 +83,8 @@ static void advise(const struct clu_preflight_result *r, const char *usual, stru
 {
 	if (r->answer == CLU_A_ACTIVE && *r->detail)
 		clu_buf_str(remedy, r->detail);
+	else if (r->answer == CLU_A_NOT_RUNNING)
+		clu_buf_printf(remedy, "systemctl enable --now %s", r->detail);
 	else if (!usual && r->package)
 		clu_buf_printf(remedy, "install the package %s", r->package);
 	else
@@ -100,6 +103,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_NOT_EXECUTABLE, "is not executable", "make it executable with chmod +x" },
 		{ CLU_A_NO_INTERPRETER, "lacks its interpreter", "install the program that its first line names" },
 		{ CLU_A_MASKED, "is masked", "unmask the unit" },
+		{ CLU_A_NOT_RUNNING, "does not run", NULL },
 		{ CLU_A_ROUTER_REFUSES, "is refused by lvsd", "correct it; lvsd --test-start -c FILE names the line" },
 		{ CLU_A_LINK_DOWN, "has its interface down", "bring the interface up" },
 		{ CLU_A_NO_CARRIER, "has no link", "check the cable and the switch" },

@@ -29,6 +29,7 @@ enum clu_question {
 	CLU_Q_ROUTER_ADDRESSES = 'O', /* a service: its routers have no earlier address */
 	CLU_Q_USER = 'u',
 	CLU_Q_UNIT = 's',
+	CLU_Q_DAEMON = 'n', /* of the suite: it runs */
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
@@ -64,6 +65,7 @@ enum clu_answer {
 	CLU_A_NOT_EXECUTABLE = 'x',
 	CLU_A_NO_INTERPRETER = 'i',
 	CLU_A_MASKED = 'k',
+	CLU_A_NOT_RUNNING = 'n',
 	CLU_A_ROUTER_REFUSES = 'L',
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',

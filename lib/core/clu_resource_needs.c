@@ -305,6 +305,9 @@ static void need_unit(struct clu_needs *of, const char *unit)
 			ask(of, free_ports, "%s\t%s\t%s\t%s", s->name, flags, stem, s->files);
 }
 
+static const struct clu_need guard_daemon = { CLU_Q_DAEMON, .subject = "dlmd, which holds its guard lock,",
+	.origin = CLU_NEED_OF_NODE };
+
 void clu_res_needs(struct clu_needs *of)
 {
 	const char *folder = value_of(of, of->type->attrs[CLU_RES_MOUNTPOINT]);
@@ -319,6 +322,8 @@ void clu_res_needs(struct clu_needs *of)
 			need_server(of, s);
 	if (folder)
 		ask(of, (struct clu_need){ CLU_Q_VACANT, .origin = CLU_NEED_OF_NODE }, "%s", folder);
+	if (kind == CLU_RES_SERVICE && clu_res_truth(value_of(of, "guard")) == 1)
+		ask(of, guard_daemon, "dlmd");
 	if (has_type(of, "ocf:iSCSITarget"))
 		need_iscsi_daemon(of);
 	if (of->is_ocf)

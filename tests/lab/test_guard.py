@@ -46,6 +46,21 @@ def test_the_lock_follows_a_move_by_hand_in_maintenance_mode(cluster, frozen):
         owner.run("clusvcadm", "-U", "w", timeout=60, check=True)
 
 
+def test_maintenance_mode_does_not_end_where_the_lock_cannot_be_taken(cluster):
+    owner, other = roles(cluster)
+    other.run("sh", "-c", "kill $(cat /run/hawser/dlmd.pid)", check=True)
+    wait_for(lambda: not other.pids_of("dlmd"), "the end of dlmd")
+    wait_for(lambda: "lock, does not run" in " ".join(owner.run("clustat", "--survival").out.split()), "the finding")
+    owner.run("ccs_tool", "maintenance", "on", timeout=60, check=True)
+    owner.run("/etc/cluster/witness-w", "stop", check=True)
+    other.run("/etc/cluster/witness-w", "start", check=True)
+    done = owner.run("ccs_tool", "maintenance", "off", timeout=60)
+    assert done.code and "its end would stop service:w on " + other.name in done.err, done
+    other.run("dlmd", check=True)
+    owner.run("ccs_tool", "maintenance", "off", timeout=60, check=True)
+    cluster.wait_service("service:w", owner=other.name)
+
+
 def test_the_lock_follows_a_move_and_a_crash(cluster):
     owner, other = roles(cluster)
     owner.run("clusvcadm", "-r", "w", "-m", other.name, timeout=60, check=True)

@@ -32,7 +32,7 @@ libadmin_la_SOURCES += \
 	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \
 	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
 libadmin_la_SOURCES += \
-	admin/review/review_agents.h admin/review/review_agents.c \
+	admin/review/review_agents.h admin/review/review_agents.c admin/review/ccs_mounts.h admin/review/ccs_mounts.c \
 	admin/review/ccs_confirm.h admin/review/ccs_confirm.c admin/review/ccs_veto.h admin/review/ccs_veto.c
 
 sbin_PROGRAMS += clustat clusvcadm cman_tool ccs_tool
@@ -82,7 +82,7 @@ ccs_tool_SOURCES = admin/ccs_tool/ccs_tool.c
 ccs_tool_CPPFLAGS = $(ADMIN_CPPFLAGS)
 ccs_tool_LDADD = libccstool.la libadmin.la libcmantake.la libcmanoutcome.la \
 	libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la \
-	libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
+	librgcore.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 
 hawser_rehearse_SOURCES = \
 	admin/review/rehearse.h admin/review/rehearse_corosync.c admin/review/rehearse_main.c admin/review/rehearse_services.c \

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "ccs_mounts.h"
 #include "ccs_rehearsal.h"
 #include "clu_client.h"
 #include "clu_clock.h"
@@ -392,8 +393,31 @@ static const Hawser__RgFinding *orphaned_part(const Hawser__RgOutlook *o, const 
 	return owned ? NULL : part;
 }
 
-/* The end of maintenance mode would stop that part, which may be a database that serves. */
-static bool stops_an_orphaned_part(const struct clu_conf *in_force, struct clu_buf *why)
+static bool is_found_whole(const Hawser__RgOutlook *o, const char *svc, uint32_t nodeid)
+{
+	for (size_t i = 0; i < o->n_findings; i++)
+		if (o->findings[i]->nodeid == nodeid && !strcmp(o->findings[i]->svc, svc) &&
+			!strcmp(o->findings[i]->file, CLU_FOUND_ALL))
+			return true;
+	return false;
+}
+
+static bool runs_where_it_cannot_stay(const struct clu_conf *in_force, const Hawser__RgOutlook *o, struct clu_buf *why)
+{
+	for (size_t i = 0; i < o->n_findings; i++) {
+		const Hawser__RgFinding *f = o->findings[i];
+
+		if (!f->stops || !is_found_whole(o, f->svc, f->nodeid))
+			continue;
+		clu_buf_printf(why, "maintenance mode stays on, since its end would stop %s on %s: %s. On that node, run %s; or add --force",
+			f->svc, clu_conf_name_or_id(in_force, f->nodeid), f->why, f->remedy);
+		return true;
+	}
+	return false;
+}
+
+/* The end of maintenance mode would stop something that runs, which may be a database that serves. */
+static bool stops_work_by_hand(const struct clu_conf *in_force, struct clu_buf *why)
 {
 	Hawser__RgAnswer *probes = probe_services(), *a = NULL;
 	const Hawser__RgOutlook *o = probes ? probes->outlook : NULL;
@@ -416,6 +440,7 @@ static bool stops_an_orphaned_part(const struct clu_conf *in_force, struct clu_b
 			f->svc, node ? node : "a member", f->why);
 		refused = true;
 	}
+	refused = refused || (o && runs_where_it_cannot_stay(in_force, o, why));
 	drop(a);
 	drop(probes);
 	return refused;
@@ -490,6 +515,18 @@ static bool removes_needed_link(const struct clu_conf *in_force, const struct cl
 	return false;
 }
 
+static bool swaps_data(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	Hawser__RgAnswer *a = NULL;
+	bool swaps;
+
+	if (clu_running("rgmanager") && !ccs_maintenance(new))
+		(void)ask("status", &a);
+	swaps = a && a->status && ccs_mounts_swap_data(in_force, new, a->status, why);
+	drop(a);
+	return swaps;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
@@ -498,7 +535,7 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 		return false;
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
 		return true;
-	if (ccs_maintenance(in_force) && !ccs_maintenance(new) && stops_an_orphaned_part(in_force, why))
+	if (ccs_maintenance(in_force) && !ccs_maintenance(new) && stops_work_by_hand(in_force, why))
 		return true;
 	if (drops_imported_export(in_force, new, why) || drops_floating_export(in_force, new, why))
 		return true;
@@ -506,7 +543,7 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 		return true;
 	if (relies_on_silent_device(in_force, new, why) || removes_needed_link(in_force, new, why))
 		return true;
-	if (adds_setting_too_early(in_force, new, why))
+	if (adds_setting_too_early(in_force, new, why) || swaps_data(in_force, new, why))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

@@ -187,3 +187,44 @@ def test_a_disk_of_a_refused_update_is_not_mounted_beside_its_holder(cluster):
     assert not is_mounted(n2, "/var/my-data")
     sh(n1, "umount /mnt; systemctl start hawser.target")
     cluster.wait_service("service:s")
+
+
+def test_a_mount_over_data_in_use_is_refused_and_never_made_unasked(cluster):
+    n1, n2 = cluster.lab.nodes
+    writer = '<systemd name="w" unit="writer"/>'
+    for node in n1, n2:
+        node.write(UNITS + "writer.service", "[Service]\nStandardOutput=append:/var/my-data/rows\n" + SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    assert put(n1, writer).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    for node in n1, n2:
+        done = put(node, DISK + writer)
+        assert done.code and "would hide data that is in use: on n1, process" in done.err, done
+    assert "my-data" not in n1.read(lab_conf.CLUSTER_CONF)
+
+    sh(n2, "ccs_tool put --force /var/s.xml")
+    wait_for(lambda: "holds the data of a running process" in problems(n2), "the refusal")
+    for node in n2, n1:
+        sh(node, "systemctl stop hawser.target")
+    for node in n1, n2:
+        sh(node, "systemctl --no-block start hawser.target")
+    wait_for(lambda: sh(n2, "clustat -x || :").count('rgmanager="1"') == 2, "both members")
+    wait_for(lambda: "an operator on n1" in " ".join(n2.run("clusvcadm", "--why", "s").out.split()), "the bar")
+    assert not is_mounted(n1, "/var/my-data") and not is_mounted(n2, "/var/my-data")
+    sh(n2, "clusvcadm -e s")
+    cluster.wait_service("service:s")
+
+
+def test_a_running_database_keeps_its_disk(cluster):
+    n1 = cluster.lab.nodes[0]
+    disk = DISK.replace("/var/my-data", "/var/lib/postgresql")
+    database = '<postgresql name="db" config_file="%s"/>' % lab_postgres.CONFIG
+    sh(n1, "mount /var/disk /var/lib/postgresql; chown postgres /var/lib/postgresql; rm -rf /etc/postgresql/*")
+    lab_postgres.create(n1)
+    sh(n1, "umount /var/lib/postgresql")
+    put(n1, disk + database)
+    cluster.wait_service("service:s", owner="n1")
+    for mistake in "", disk.replace("postgresql", "postgres"):
+        done = put(n1, mistake + database)
+        assert done.code and "would lose the disk in /var/lib/postgresql," in done.err, done
+    assert put(n1, disk).code == 0

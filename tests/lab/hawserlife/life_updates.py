@@ -2,6 +2,7 @@
 """Steps that change cluster.conf. A change is reviewed first, and what it restarts is looked up in the kernel."""
 import contextlib
 import copy
+import re
 import threading
 import time
 import xml.etree.ElementTree as ElementTree
@@ -64,6 +65,22 @@ def reviewed(admin: Admin, node: Any, path: str) -> Iterator[None]:
                                % (", ".join(review["services"]) or "no service", ", ".join(sorted(touched - named))))
 
 
+def return_to_disk(admin: Admin, node: Any, result: Any, argv: tuple[str, ...]) -> Any:
+    """A correction is refused while a server runs without its disk. What it has written there is given up."""
+    disabled: list[str] = []
+    while result.code != 0 and (advice := re.search(r"hide data .* Run clusvcadm -d (\S+),", result.err)):
+        if advice[1] in disabled:
+            break
+        admin.log("a tool on %s advises: clusvcadm -d %s, the update, and clusvcadm -e" % (node.name, advice[1]))
+        admin.quiet = False
+        disabled.append(advice[1])
+        admin.type(node, "clusvcadm", "-d", advice[1])
+        result = admin.type(node, *argv)
+    for service in disabled:
+        admin.type(node, "clusvcadm", "-e", service)
+    return result
+
+
 def change(admin: Admin, node: Any, *argv: str) -> bool:
     """Types a command that sends a new version. True: it reported success."""
     members = admin.running()
@@ -71,6 +88,8 @@ def change(admin: Admin, node: Any, *argv: str) -> bool:
     if result.code != 0 and "ccs_tool update --lax" in result.err and argv[:2] == ("ccs_tool", "update"):
         admin.log("a tool on %s advises: ccs_tool update --lax" % node.name)
         result = admin.type(node, *argv[:2], "--lax", *argv[2:])
+    if result.code != 0 and argv[:2] == ("ccs_tool", "update") and not admin.site.file_is_right():
+        result = return_to_disk(admin, node, result, argv)
     if not admin.quiet:
         admin.unsure = True
     if result.code == 0:

@@ -19,7 +19,6 @@ static const struct own_fields fdom_own[] = {
 	{ 0, 0, 0 }
 };
 static const struct own_fields rgm_own[] = {
-	{ 3, BIT(8), 0 },	/* RgNodeState: lost_us */
 	{ 4, BIT(25) | BIT(30), BIT(6) },	/* RgServiceState: moves, uptime; transition_us */
 	{ 0, 0, 0 }
 };

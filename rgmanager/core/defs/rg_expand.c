@@ -4,7 +4,6 @@
  * and a change of the number or of the nodes leaves the other instances as they are.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

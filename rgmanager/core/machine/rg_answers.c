@@ -7,12 +7,11 @@
  * A failover waits for no round. It uses the answers at hand, which follow the kernel's events.
  *
  * A node's answers end with its fencing. If it leaves in order, what it has last found active stays a bar: a shutdown unmounts
- * disks only later. An operator's enable overrules such a bar. So does the failover of a service that has had the resource.
+ * disks only later. A forced disable overrules such a bar. So does the failover of a service that has had the resource.
  * No node would repeat such a bar, or the refusal of a mount after its server has stopped. So the ledger file keeps both.
  */
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "rg_machine_priv.h"
 #include "rg_v7.h"
@@ -51,11 +50,6 @@ bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s)
 	return true;
 }
 
-static bool has_identity(void *identity, const struct rg_resource *r)
-{
-	return !strcmp(identity, r->identity);
-}
-
 static bool has_hash(void *hash, const struct rg_resource *r)
 {
 	return rg_identity_hash(r->identity) == *(uint64_t *)hash;
@@ -86,7 +80,7 @@ void rg_bars_renew(struct rg *rg)
 
 static bool is_gained(void *old, const struct rg_resource *r)
 {
-	return clu_res_is_exclusive(&r->res) && !(old && rg_each_resource(old, has_identity, (void *)r->identity));
+	return clu_res_is_exclusive(&r->res) && !rg_names_identity(old, true, r->identity, NULL);
 }
 
 void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
@@ -150,6 +144,12 @@ int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret)
 		for (unsigned k = 0; k < c->svcs[i]->n_obstacles && !rg_svc_is_over(c->svcs[i]); k++)
 			rg_obstacle_pack(c->svcs[i], &c->svcs[i]->obstacles[k], ret);
 	return ret->error;
+}
+
+void rg_set_hides_data(struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid)
+{
+	c->drains += s->hides_data != nodeid;
+	s->hides_data = nodeid;
 }
 
 /* A group that has placed the service knows better than a file, and so does a member about its own node. */

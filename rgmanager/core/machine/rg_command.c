@@ -114,8 +114,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_route_aim(s, target);
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
-	rg_answers_waive(&rg->cluster, s);
-	s->hides_data = 0;
+	rg_set_hides_data(&rg->cluster, s, 0);
 	rg_hand_back(rg, s);
 	rg_svc_arm(s, true);
 }
@@ -157,6 +156,8 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 
 	if (disable)
 		rg_decide(rg, s, &s->decision.disabled, true, m);
+	if (disable && m->force)
+		rg_answers_waive(&rg->cluster, s);
 	if (s->state == RG_FAILED && !disable) {
 		done(rg, from, m, RG_EABORT, 0, "its stop failed; only disable is accepted");
 	} else if (rg_state_active(s->state)) {
@@ -436,7 +437,7 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 		if (!rg_is_at_rest(list[i]))
 			continue;
 		rg_decide(rg, list[i], &list[i]->decision.disabled, false, m);
-		list[i]->hides_data = 0;
+		rg_set_hides_data(&rg->cluster, list[i], 0);
 		rg_route_begin(list[i], RG_W_RECOVER);
 		rg_route_aim(list[i], t->preferred);
 		if (list[i]->state == RG_DISABLED)

@@ -37,6 +37,8 @@ void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)
 	if (m->drains <= rg->cluster.drains)
 		return;
 	rg->cluster.drains = m->drains;
+	for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
+		(*s)->hides_data = (*s)->owner || (*s)->last_owner ? (*s)->hides_data : 0; /* else an older file has said so */
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		rg->cluster.nodes[i].drained = false;
 	for (size_t i = 0; i < m->n_drained; i++) {

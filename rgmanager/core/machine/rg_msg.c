@@ -13,7 +13,7 @@
 /* What has the same name and meaning in the state and in a snapshot. */
 #define CLUSTER_FIELDS(F) F(view_no), F(quorate), F(locked), F(drains), F(go), F(survey), F(round)
 #define NODE_FIELDS(F)                                                                                                        \
-	F(nodeid), F(present), F(ready), F(leaving), F(quorum), F(confirmed), F(lost), F(lost_how), F(lost_us), F(told),      \
+	F(nodeid), F(present), F(ready), F(leaving), F(quorum), F(confirmed), F(lost), F(lost_how), F(told),                  \
 		F(fenced_here), F(left_behind), F(fence_seq), F(drained), F(failing), F(wavering), F(surveyed), F(known_off), \
 		F(answers), F(checked), F(round)
 #define SERVICE_FIELDS(F)                                                                                                  \

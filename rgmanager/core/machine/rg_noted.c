@@ -117,7 +117,8 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 		note(rg, s, e, rg_node_name(rg, from));
 	}
 	rg_claims_restore(rg, from, m);
-	if (rg_decisions_merge(rg, &m->decisions, false) < 0 || rg_obstacles_load(rg, &m->obstacles, 0, true) < 0)
+	if (rg_decisions_merge(rg, &m->decisions, false) < 0 ||
+		(m->drains == rg->cluster.drains && rg_obstacles_load(rg, &m->obstacles, 0, true) < 0))
 		rg->stats.bad_messages++;
 }
 

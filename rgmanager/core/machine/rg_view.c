@@ -18,7 +18,6 @@ static void set_lost(struct rg *rg, struct rg_node *n, enum clu_left how)
 {
 	n->lost = true;
 	n->lost_how = how;
-	n->lost_us = rg->wall_us;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (rg_may_be_active_on(rg->cluster.svcs[i], n->nodeid))
 			rg_ledger_apply(rg->cluster.svcs[i], n->nodeid, RG_L_NODE_LOST);

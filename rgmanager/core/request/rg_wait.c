@@ -178,8 +178,8 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		return false;
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
 	if (!rg_is_member(&rg->cluster, o->nodeid))
-		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if that node is off, disable and "
-					      "enable %s",
+		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if you know that this node is off, "
+					      "disable %s with --force and enable it",
 			rg_node_name(rg, o->nodeid), s->name);
 	else if (o->kind == RG_SHARED_ADDRESS)
 		clu_buf_str(&remedy->text, CLU_PREFLIGHT_UNSHARE);
@@ -261,7 +261,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->hides_data && waiting) {
 		clu_buf_printf(wait, "an operator on %s", rg_node_name(rg, s->hides_data));
-		clu_buf_str(&remedy->text, "copy the data in its new mount point to the disk, unless that has the right ones; then ");
+		clu_buf_str(&remedy->text, "copy the data in the new mount point to the disk, unless that has the right ones or the update is undone; then ");
 		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 		return true;
 	}

@@ -74,7 +74,6 @@ struct rg_node {
 	bool confirmed; /* has said yes since it joined */
 	bool lost;
 	enum clu_left lost_how;
-	uint64_t lost_us;
 	bool fenced_here; /* fenced while it was still a member */
 	bool left_behind; /* its rgmanager ended in order, and frozen services of it run on there */
 	bool told; /* has said what its disk knows (RG_M_LEFT) */
@@ -183,7 +182,7 @@ struct rg_cluster {
 	void *by_name; /* of them, for tfind(3) */
 	struct rg_entries claims; /* the rest of the ledger */
 	uint64_t view_no;
-	uint64_t drains; /* so often has the set of drained nodes changed */
+	uint64_t drains; /* so often have the drained nodes or a service's hides_data changed; it orders the ledger files */
 	bool quorate; /* the last that was said; see rg_may_start */
 	bool locked, go;
 	uint32_t required_version; /* of the protocol: rm is read for it, and older members cannot follow; 0: any */

@@ -179,6 +179,31 @@ static void a_refused_mount_is_not_made_at_a_start_of_all_nodes(void **state)
 	w_free(w);
 }
 
+static void an_old_file_revives_no_refusal(void **state)
+{
+	for (unsigned first = 1; first <= 3; first += 2) {
+		struct world *w = checked_with_ledger(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL);
+
+		assert_int_equal(move(w, "relocate", DB, 2), RG_ESUCCESS);
+		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+		answer_all(w, "v");
+		w_ends(w, 3);
+		assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
+		check_again(w, NULL);
+		assert_int_equal(move(w, "enable", DB, 1), RG_ESUCCESS);
+		w_ends(w, 2);
+		w_ends(w, 1);
+		w_boot(w, first);
+		w_run(w);
+		w_up(w, 4 - first);
+		w_up(w, 2);
+		w_quorum(w, first, true);
+		check_again(w, NULL);
+		assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
+		w_free(w);
+	}
+}
+
 static void the_bar_of_a_node_that_has_left_outlasts_all_other_members(void **state)
 {
 	for (int returns = 0; returns < 2; returns++) {
@@ -286,10 +311,18 @@ static void a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_dow
 		answer_all(w, "D");
 		w_ends(w, 2);
 		w_expect(w, DB, RG_STOPPED, 0);
-		if (by_fencing)
+		assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
+		w_op(w, 1, "enable", DB, 1);
+		answer_all(w, NULL);
+		w_expect(w, DB, RG_STOPPED, 0);
+		if (by_fencing) {
 			w_fenced(w, 2, "agent");
-		else
+		} else {
+			w->force = true;
+			assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
+			w->force = false;
 			w_op(w, 1, "enable", DB, 1);
+		}
 		answer_all(w, NULL);
 		w_expect(w, DB, RG_STARTED, 1);
 		w_free(w);
@@ -674,6 +707,7 @@ int main(void)
 		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
 		cmocka_unit_test(a_refused_mount_is_not_made_at_a_start_of_all_nodes),
+		cmocka_unit_test(an_old_file_revives_no_refusal),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_outlasts_all_other_members),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_follows_the_disk),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),

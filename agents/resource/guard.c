@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * hawser-guard take|drop SERVICE: the guard lock of a service, for the agent "service". The lock is persistent, so it needs no
- * process: dlmd keeps it as an orphan until it is dropped, or until this node is fenced.
+ * hawser-guard take|drop|check SERVICE: the guard lock of a service, for the agent "service". The lock is persistent, so it
+ * needs no process: dlmd keeps it as an orphan until it is dropped, or until this node is fenced.
  */
 #include "config.h"
 
@@ -69,15 +69,31 @@ static int drop(const char *name)
 	return error == ENOENT || error == EUNATCH ? 0 : error;
 }
 
+/* Only a missing dlmd counts. */
+static int check(void)
+{
+	dlm_lshandle_t space = dlm_open_lockspace(SPACE);
+
+	if (space)
+		dlm_close_lockspace(space);
+	return !space && errno == EUNATCH ? EUNATCH : 0;
+}
+
 int main(int argc, char **argv)
 {
-	int taking = argc == 3 && !strcmp(argv[1], "take"), error;
+	const char *verb = argc == 3 ? argv[1] : "";
+	int taking = !strcmp(verb, "take"), error;
 
-	if (!taking && (argc != 3 || strcmp(argv[1], "drop"))) {
-		fputs("usage: hawser-guard take|drop SERVICE\n", stderr);
+	if (taking) {
+		error = take(argv[2]);
+	} else if (!strcmp(verb, "drop")) {
+		error = drop(argv[2]);
+	} else if (!strcmp(verb, "check")) {
+		error = check();
+	} else {
+		fputs("usage: hawser-guard take|drop|check SERVICE\n", stderr);
 		return 2;
 	}
-	error = taking ? take(argv[2]) : drop(argv[2]);
 	if (error == EUNATCH)
 		fputs("the guard lock needs dlmd, which does not run on this node: systemctl start dlmd\n", stderr);
 	else if (error == ETIMEDOUT && taking)

@@ -6,12 +6,12 @@ import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
 
 pytestmark = pytest.mark.needs("rgmanager", "rg_test", "dlmd", "libexec/hawser/hawser-guard")
+SERVICE = lab_conf.script_service("w", "/etc/cluster/witness-w").replace("<service ", '<service guard="1" ')
 
 
 @pytest.fixture(name="cluster", scope="module")
 def three_nodes():
-    service = lab_conf.script_service("w", "/etc/cluster/witness-w").replace("<service ", '<service guard="1" ')
-    cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=service), scripts=["w"], boot_delay=1)
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=SERVICE), scripts=["w"], boot_delay=1)
     with cluster.lab:
         for node in cluster.lab.nodes:
             node.write("/etc/hawser-lab/dlmd", "")
@@ -59,6 +59,23 @@ def test_maintenance_mode_does_not_end_where_the_lock_cannot_be_taken(cluster):
     other.run("dlmd", check=True)
     owner.run("ccs_tool", "maintenance", "off", timeout=60, check=True)
     cluster.wait_service("service:w", owner=other.name)
+
+
+def test_a_new_guard_waits_for_dlmd(cluster):
+    def set_guard(value):
+        owner.write("/var/s.xml", SERVICE.replace('guard="1"', 'guard="%d"' % value))
+        owner.run("ccs_tool", "put", "--wait", "/var/s.xml", timeout=90)
+
+    owner, _ = roles(cluster)
+    set_guard(0)
+    owner, _ = roles(cluster)
+    owner.run("sh", "-c", "kill $(cat /run/hawser/dlmd.pid)", check=True)
+    wait_for(lambda: not owner.pids_of("dlmd"), "the end of dlmd")
+    set_guard(1)
+    wait_for(lambda: "needs dlmd" in " ".join(owner.run("clusvcadm", "--why", "w").out.split()), "the refusal")
+    assert lab_witness.current(cluster.lab, "w") == [owner.name]
+    owner.run("dlmd", check=True)
+    wait_for(lambda: owner.name in owner.run("dlm_tool", "holders", "rgmanager", "w").out, "the lock")
 
 
 def test_the_lock_follows_a_move_and_a_crash(cluster):

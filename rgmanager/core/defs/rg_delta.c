@@ -362,6 +362,8 @@ void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *
 	bool lacks_address = false; /* a router has its own addresses */
 
 	rg_plan_order(&order, now);
+	if (now->meta->only_with && compare(old, now) == DIFFERENT)
+		rg_plan_add(p, now, RG_STEP_VALIDATE, "validate-all");
 	for (unsigned k = now->role ? 0 : 1; k < order.n; k++) {
 		struct rg_inst *i = order.steps[k].inst;
 		enum difference d = least_difference(old, i);

@@ -11,7 +11,8 @@ libtasks_la_SOURCES = \
 	admin/tasks/task_secret.c admin/tasks/task_secret.h
 libtasks_la_SOURCES += \
 	admin/query/query.c admin/query/query.h admin/query/query_fence.c admin/query/query_inventory.c \
-	admin/query/query_names.c admin/query/query_postgres.c admin/query/query_probe.c admin/query/query_release.c
+	admin/query/query_names.c admin/query/query_postgres.c admin/query/query_probe.c admin/query/query_release.c \
+	admin/query/query_writer.c
 libtasks_la_SOURCES += \
 	admin/assist/assist.c admin/assist/assist.h admin/assist/assist_address.c admin/assist/assist_balancer.c \
 	admin/assist/assist_fencing.c admin/assist/assist_offers.c admin/assist/assist_offers.h admin/assist/assist_parts.c \

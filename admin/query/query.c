@@ -15,7 +15,7 @@ static const struct query {
 	{ "inventory", query_inventory, 60 },
 	{ "release", query_release, 300 },
 	{ "probe", query_probe, 60 },
-	{ "vacant", query_vacant, 60 },
+	{ "writer", query_writer, 60 },
 	{ "router", query_router, 60 },
 	{ "names", query_names, 60 },
 	{ "fence", query_fence, 60 },

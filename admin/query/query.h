@@ -28,8 +28,8 @@ json_t *query_release(const json_t *arguments);
  * locate: instead, "resources" says of each one (TYPE:NAME) that may run here whether it is "active", "idle" or "unknown".
  */
 json_t *query_probe(const json_t *arguments);
-/* folders: a finding for each one where a mount would hide the data of a running process. */
-json_t *query_vacant(const json_t *arguments);
+/* folder, mounted: "pid" is a process that keeps data there. It is 0 also if the folder is not mounted as that flag says. */
+json_t *query_writer(const json_t *arguments);
 /* service: whether lvsd accepts its router. */
 json_t *query_router(const json_t *arguments);
 /* names: whether each is a node's address here; those are in "addresses". */

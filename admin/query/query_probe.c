@@ -159,25 +159,6 @@ json_t *query_probe(const json_t *arguments)
 	return json_pack("{s:o}", "findings", p.findings);
 }
 
-json_t *query_vacant(const json_t *arguments)
-{
-	struct probe p = { arguments, task_string(arguments, "on"), .findings = json_array() };
-	const char *why;
-
-	FOR_EACH(item, json_object_get(arguments, "folders")) {
-		const char *folder = json_string_value(item);
-
-		if (folder && *folder == '/' && task_is_line(folder))
-			rg_requirements_add(&p.needs, CLU_Q_VACANT, folder);
-	}
-	if ((why = ask(&p.needs)))
-		return task_error(502, "%s", why);
-	for (const struct rg_requirement *q = p.needs.list; q < p.needs.list + p.needs.n; q++)
-		if (q->answer == CLU_A_IN_USE)
-			report(&p, true, "A mount", task_format("process %s keeps data in %s", q->detail, q->subject), "stop it");
-	return json_pack("{s:o}", "findings", p.findings);
-}
-
 json_t *query_router(const json_t *arguments)
 {
 	struct clu_buf text = CLU_BUF_INIT;

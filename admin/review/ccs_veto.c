@@ -520,7 +520,7 @@ static bool swaps_data(const struct clu_conf *in_force, const struct clu_conf *n
 	Hawser__RgAnswer *a = NULL;
 	bool swaps;
 
-	if (clu_running("rgmanager") && !ccs_maintenance(new))
+	if (clu_running("rgmanager"))
 		(void)ask("status", &a);
 	swaps = a && a->status && ccs_mounts_swap_data(in_force, new, a->status, why);
 	drop(a);

@@ -181,8 +181,39 @@ static Hawser__RgAnswer *check_again(struct clu_client *c, unsigned deadline_ms)
 	return a;
 }
 
+Hawser__RgAnswer *status_applied(void)
+{
+	const uint64_t until_ms = clu_clock_ms(CLOCK_MONOTONIC) + REHEARSAL_MS;
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+	struct clu_conf *conf = conf_in_force();
+	Hawser__RgAnswer *a = NULL;
+
+	q.verb = (char *)"applied";
+	q.version = conf ? clu_conf_version(conf) : 0;
+	clu_conf_unref(conf);
+	do {
+		if (a)
+			(void)poll(NULL, 0, POLL_MS);
+		drop(a);
+		a = NULL;
+		(void)clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
+			(ProtobufCMessage **)&a);
+	} while (a && !a->done && clu_clock_ms(CLOCK_MONOTONIC) < until_ms);
+	return a;
+}
+
+static bool services_are_changing(void)
+{
+	Hawser__RgAnswer *a = status_applied();
+	const bool changing = a && !a->done;
+
+	drop(a);
+	return changing;
+}
+
 json_t *status_outlook(bool recheck)
 {
+	const bool changing = recheck && services_are_changing();
 	struct clu_client *c = NULL;
 	Hawser__RgAnswer *a;
 	json_t *result;
@@ -193,6 +224,8 @@ json_t *status_outlook(bool recheck)
 	result = a && a->outlook ? outlook_json(c, a->outlook) : json_null();
 	if (recheck && a && a->outlook && a->outlook->pending)
 		json_object_set_new(result, "unanswered", json_true());
+	if (changing)
+		json_object_set_new(result, "changing", json_true());
 	drop(a);
 	clu_client_close(c);
 	return result;

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 #include "clu_buf.h"
+#include "rgmanager.pb-c.h"
 
 /* Each returns a new reference. A daemon that the caller may not ask is left out; pulse is there once it has run. */
 json_t *status_daemons(void);
@@ -37,6 +38,9 @@ json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
  * the services. JSON's null if rgmanager does not answer. recheck: every node checks first; that needs an operator's rights.
  */
 json_t *status_outlook(bool recheck);
+
+/* Whether the owners run their services by the version in force. It waits up to a second for that. NULL: no answer. */
+Hawser__RgAnswer *status_applied(void);
 
 /* Sets "watchdog_unarmed" in the nodes of fence_tool's JSON, and returns that. */
 json_t *status_mark_unarmed(json_t *fence);

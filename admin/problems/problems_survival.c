@@ -219,6 +219,19 @@ static bool are_others_checked(const struct problems *p, const char *name)
 	return !is_set(p->outlook, "unanswered");
 }
 
+/* Only a service that runs has shown that its definition works. */
+static bool moves_unproven_service(const struct problems *p, const json_t *fates)
+{
+	const json_t *fate;
+
+	EACH(fate, fates)
+		if (*text_of(fate, "to") && *text_of(fate, "from") &&
+			(is_set(p->outlook, "changing") ||
+				!text_is(problems_find(p->services, "name", text_of(fate, "service")), "state_name", "started")))
+			return true;
+	return false;
+}
+
 static json_t *without_quorum(const char *name, enum answer fenced, const char *summary)
 {
 	return json_pack("{s:s, s:s, s:s, s:s, s:n, s:s}", "node", name, "survives", words[NO], "quorum", words[NO], "fencing",
@@ -261,6 +274,10 @@ static json_t *survival_of(struct problems *p, const json_t *member)
 		clu_buf_printf(&summary, "; %u stay%s down", down, down == 1 ? "s" : "");
 	if (moves && !are_others_checked(p, name)) {
 		clu_buf_str(&summary, "; a node has not made its preflight check");
+		all = UNKNOWN;
+	}
+	if (moves_unproven_service(p, fates)) {
+		clu_buf_str(&summary, "; a start or an update is under way, and may fail");
 		all = UNKNOWN;
 	}
 	if (disk) {

@@ -215,16 +215,41 @@ def test_a_mount_over_data_in_use_is_refused_and_never_made_unasked(cluster):
     cluster.wait_service("service:s")
 
 
-def test_a_running_database_keeps_its_disk(cluster):
-    n1 = cluster.lab.nodes[0]
+@pytest.mark.parametrize("database", [
+    '<postgresql name="db" config_file="%s"/>' % lab_postgres.CONFIG,
+    '<systemd name="db" unit="postgresql@%s"/>' % lab_postgres.CLUSTER.replace("/", "-")], ids=["native", "unit"])
+def test_a_running_database_keeps_its_disk(cluster, database):
+    n1, n2 = cluster.lab.nodes
     disk = DISK.replace("/var/my-data", "/var/lib/postgresql")
-    database = '<postgresql name="db" config_file="%s"/>' % lab_postgres.CONFIG
     sh(n1, "mount /var/disk /var/lib/postgresql; chown postgres /var/lib/postgresql; rm -rf /etc/postgresql/*")
     lab_postgres.create(n1)
-    sh(n1, "umount /var/lib/postgresql")
+    sh(n1, "umount /var/lib/postgresql; systemctl daemon-reload")
     put(n1, disk + database)
     cluster.wait_service("service:s", owner="n1")
-    for mistake in "", disk.replace("postgresql", "postgres"):
-        done = put(n1, mistake + database)
+    renamed = n1.read(lab_conf.CLUSTER_CONF).replace('name="s"', 'name="t"').replace("/var/lib/postgresql", "/mnt")
+    n1.write("/var/renamed.conf", re.sub(r'config_version="\d+"', 'config_version="99"', renamed))
+    refused = [put(n1, database), put(n2, disk.replace("postgresql", "postgres") + database),
+               n1.run("ccs_tool", "update", "--dry-run", "/var/renamed.conf")]
+    sh(n1, "clusvcadm -Z s")
+    for done in *refused, put(n1, database):
         assert done.code and "would lose the disk in /var/lib/postgresql," in done.err, done
-    assert put(n1, disk).code == 0
+    put(n1, disk + IP + database)
+    assert "was changed while it was frozen" in n2.run("clusvcadm", "-U", "s", "--dry-run").err
+    sh(n1, "clusvcadm -U s")
+    assert put(n1, disk.replace("postgresql", "postgresql/") + database).code == 0
+    assert put(n1, IP).code == 0
+
+
+def test_no_survival_is_promised_while_an_update_is_applied(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in n1, n2:
+        node.write("/var/slow", '#!/bin/sh\n[ $1 = start ] || exit 0\n'
+                   'touch /run/begun; until [ -e /run/go ]; do sleep 0.1; done\n', 0o755)
+    assert put(n1, IP).code == 0
+    assert "under way" not in problems(n2)
+    n1.write("/var/s.xml", n1.read("/var/s.xml").replace(IP, IP + '<script name="slow" file="/var/slow"/>'))
+    sh(n1, "systemd-run $(command -v ccs_tool) put /var/s.xml")
+    wait_for(lambda: n1.run("test", "-e", "/run/begun").code == 0, "the start")
+    assert "an update is under way" in problems(n2)
+    sh(n1, "touch /run/go")
+    wait_for(lambda: "under way" not in problems(n2), "the verdict")

@@ -243,6 +243,8 @@ static void the_loss_of_n1_is_judged_by_all_three_questions(void **state)
 		{ "{" N3_AWAY "}", "no", "the others lose quorum, and every service stops" },
 		{ "{'cluster':{'fence_check':null}}", "unknown",
 			"quorum holds; its fence methods have not passed a fence_check yet; 1 service moves" },
+		{ "{" FATE("'from':'n1','to':'n2'") "," SERVICE("'state_name':'starting'") "}", "unknown",
+			"quorum holds; it can be fenced; 1 service moves; a start or an update is under way, and may fail" },
 		{ "{'outlook':null}", "unknown", "quorum holds; it can be fenced; where its services go is not known at present" },
 	};
 

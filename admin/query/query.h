@@ -28,7 +28,10 @@ json_t *query_release(const json_t *arguments);
  * locate: instead, "resources" says of each one (TYPE:NAME) that may run here whether it is "active", "idle" or "unknown".
  */
 json_t *query_probe(const json_t *arguments);
-/* folder, mounted: "pid" is a process that keeps data there. It is 0 also if the folder is not mounted as that flag says. */
+/*
+ * folder, mounted, unless, except: "pid" is a process that keeps data in the folder, outside of the cgroups in `except`.
+ * It is 0 also if the folder is not mounted as that flag says, or if a path in `unless` leads to it.
+ */
 json_t *query_writer(const json_t *arguments);
 /* service: whether lvsd accepts its router. */
 json_t *query_router(const json_t *arguments);

@@ -13,7 +13,7 @@
 #include "clu_clock.h"
 #include "clu_conf_name.h"
 #include "clu_path.h"
-#include "mount_table.h"
+#include "clu_preflight.h"
 #include "rg_identity.h"
 #include "rg_life.h"
 #include "rg_rename.h"
@@ -25,15 +25,16 @@ struct change {
 	struct rg_rm *old_rm, *new_rm;
 	const struct rg_policy *old, *new;
 	uint32_t self, owner;
+	bool frozen;
 	uint64_t until_ms;
 	struct clu_buf *why;
 };
 
-/* A process that keeps data in the folder on the service's owner; 0: none, or the owner has not answered. */
-static int ask_owner(const struct change *c, const char *folder, bool mounted)
+/* Takes the arguments of query_writer(). Returns its process; 0: there is none, or the owner has not answered. */
+static int ask_owner(const struct change *c, json_t *arguments)
 {
-	json_t *query = json_pack("{s:I, s:s, s:{s:s, s:b}}", "to", (json_int_t)(c->owner == c->self ? 0 : c->owner), "name",
-		"writer", "arguments", "folder", folder, "mounted", mounted);
+	json_t *query = json_pack("{s:I, s:s, s:o}", "to", (json_int_t)(c->owner == c->self ? 0 : c->owner), "name", "writer",
+		"arguments", arguments);
 	char program[PATH_MAX], *text = json_dumps(query, JSON_COMPACT);
 	const struct clu_capture_input in[2] = { { text, text ? strlen(text) : 0 } };
 	struct clu_buf out = CLU_BUF_INIT;
@@ -52,35 +53,42 @@ static int ask_owner(const struct change *c, const char *folder, bool mounted)
 	return pid;
 }
 
-static bool mounts_on(void *folder, const struct rg_resource *r)
+/* In maintenance mode and during a freeze, clusvcadm stops nothing. */
+static void advise_stop(const struct change *c)
 {
-	const char *own = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
-	char one[PATH_MAX], other[PATH_MAX];
-
-	if (!own)
-		return false;
-	snprintf(one, sizeof(one), "%s", own);
-	snprintf(other, sizeof(other), "%s", (const char *)folder);
-	mount_path_tidy(one);
-	mount_path_tidy(other);
-	return !strcmp(one, other);
+	if (c->frozen)
+		clu_buf_str(c->why, "Stop that process by hand");
+	else
+		clu_buf_printf(c->why, "Run clusvcadm -d %s", c->old->name);
 }
 
 /* ---- an added mount ---- */
+
+static bool mounts_on(void *folder, const struct rg_resource *r)
+{
+	const char *own = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
+
+	return own && !strcmp(own, folder);
+}
 
 static bool hides_data(void *ctx, const struct rg_resource *r)
 {
 	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
 	const struct change *c = ctx;
-	const int pid = folder && !rg_each_resource(c->old, mounts_on, (void *)folder) ? ask_owner(c, folder, false) : 0;
+	int pid;
 
-	if (pid)
-		clu_buf_printf(c->why,
-			"a new mount of %s would hide data that is in use: on %s, process %d keeps data in %s. Run clusvcadm -d %s, "
-			"copy the data to the disk unless that has the right ones, repeat the update, and run clusvcadm -e %s. If "
-			"the process is no part of the service, only end it",
-			c->old->name, clu_conf_name_or_id(c->old_rm->conf, c->owner), pid, folder, c->old->name, c->new->name);
-	return pid;
+	if (!folder || rg_each_resource(c->old, mounts_on, (void *)folder))
+		return false;
+	pid = ask_owner(c, json_pack("{s:s}", "folder", folder));
+	if (!pid)
+		return false;
+	clu_buf_printf(c->why, "a new mount of %s would hide data that is in use: on %s, process %d keeps data in %s. ", c->old->name,
+		clu_conf_name_or_id(c->old_rm->conf, c->owner), pid, folder);
+	advise_stop(c);
+	clu_buf_str(c->why, ", copy the data to the disk unless that has the right ones, and repeat the update");
+	if (!c->frozen)
+		clu_buf_printf(c->why, "; then run clusvcadm -e %s. If the process is no part of the service, only end it", c->new->name);
+	return true;
 }
 
 /* ---- a removed mount ---- */
@@ -90,41 +98,96 @@ static bool is_program(void *unused, const struct rg_resource *r)
 	return clu_res_is(&r->res, CLU_RES_SERVER) || clu_res_is(&r->res, CLU_RES_SCRIPT) || clu_res_is(&r->res, CLU_RES_UNIT);
 }
 
-static bool is_removed_program(void *ctx, const struct rg_resource *r)
+static bool is_program_not_in(void *policy, const struct rg_resource *r)
 {
-	const struct change *c = ctx;
-
-	return is_program(NULL, r) && !rg_names_identity(c->new, true, r->identity, NULL);
+	return is_program(NULL, r) && !rg_names_identity(policy, true, r->identity, NULL);
 }
 
-static bool is_mounted_by_any(const struct rg_rm *rm, const char *folder)
+struct list {
+	const struct rg_policy *policy;
+	json_t *names;
+	bool only_shared;
+};
+
+/* The cgroup of a unit is systemd's, and that of another resource is named by its key (rg_contain.c). */
+static bool note_removed_program(void *ctx, const struct rg_resource *r)
 {
-	for (unsigned i = 0; i < rm->n_policies; i++)
-		if (rg_each_resource(&rm->policies[i], mounts_on, (void *)folder))
-			return true;
+	const char *unit = strchr(r->identity, ':') + 1, *name = clu_node_attr(r->res.def, "name");
+	const struct list *l = ctx;
+
+	if (!is_program_not_in((void *)l->policy, r))
+		return false;
+	if (clu_res_is(&r->res, CLU_RES_UNIT))
+		json_array_append_new(l->names, json_sprintf("%s.service", unit));
+	else if (name)
+		json_array_append_new(l->names, json_sprintf("%s:%s", clu_node_name(r->res.def), name));
 	return false;
+}
+
+/* Their data may go with them, unless a new program may be their successor. */
+static json_t *cgroups_of_removed_programs(const struct change *c)
+{
+	struct list l = { c->new, json_array(), false };
+
+	if (!rg_each_resource(c->new, is_program_not_in, (void *)c->old))
+		(void)rg_each_resource(c->old, note_removed_program, &l);
+	return l.names;
+}
+
+static bool note_mountpoint(void *ctx, const struct rg_resource *r)
+{
+	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
+	const struct list *l = ctx;
+
+	if (folder && !(l->only_shared && clu_res_is_exclusive(&r->res)))
+		json_array_append_new(l->names, json_string(folder));
+	return false;
+}
+
+static bool share_node(const struct rg_rm *rm, const struct rg_policy *a, const struct rg_policy *b)
+{
+	struct clu_buf of_a = CLU_BUF_INIT, of_b = CLU_BUF_INIT;
+	bool share;
+
+	rg_put_leaders(rm, a, &of_a);
+	rg_put_leaders(rm, b, &of_b);
+	share = clu_preflight_share_name(clu_buf_text(&of_a), clu_buf_text(&of_b));
+	clu_buf_free(&of_a);
+	clu_buf_free(&of_b);
+	return share;
+}
+
+/* Those on the service's node after the update: its own, those of services that with= keeps there, and shared ones. */
+static json_t *mountpoints_beside(const struct change *c)
+{
+	struct list l = { .names = json_array() };
+
+	for (const struct rg_policy *p = c->new_rm->policies; p < c->new_rm->policies + c->new_rm->n_policies; p++) {
+		l.only_shared = !share_node(c->new_rm, c->new, p);
+		(void)rg_each_resource(p, note_mountpoint, &l);
+	}
+	return l.names;
 }
 
 static bool loses_data(void *ctx, const struct rg_resource *r)
 {
 	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
 	const struct change *c = ctx;
-	const bool removed = folder && !rg_each_resource(c->new, mounts_on, (void *)folder) &&
-			     !is_mounted_by_any(c->new_rm, folder);
-	const int pid = removed ? ask_owner(c, folder, true) : 0;
+	int pid;
 
-	if (pid)
-		clu_buf_printf(c->why,
-			"%s would lose the disk in %s, where process %d keeps data on %s, and go on with the node's own files there: "
-			"keep that mount. To move the data off the disk, first disable the service",
-			c->old->name, folder, pid, clu_conf_name_or_id(c->old_rm->conf, c->owner));
-	return pid;
-}
-
-/* A program that goes with the mount may be the one that has the data. */
-static bool keeps_its_programs(struct change *c)
-{
-	return rg_each_resource(c->old, is_program, NULL) && !rg_each_resource(c->old, is_removed_program, c);
+	if (!folder || rg_each_resource(c->new, mounts_on, (void *)folder))
+		return false;
+	pid = ask_owner(c, json_pack("{s:s, s:b, s:o, s:o}", "folder", folder, "mounted", true, "unless", mountpoints_beside(c),
+				   "except", cgroups_of_removed_programs(c)));
+	if (!pid)
+		return false;
+	clu_buf_printf(c->why,
+		"%s would lose the disk in %s, where process %d keeps data on %s, and go on with the node's own files there: keep "
+		"that mount. Is the data to leave the disk? ",
+		c->old->name, folder, pid, clu_conf_name_or_id(c->old_rm->conf, c->owner));
+	advise_stop(c);
+	clu_buf_str(c->why, ", move the data, and repeat the update");
+	return true;
 }
 
 /* ---- the services ---- */
@@ -147,9 +210,10 @@ static bool any_swaps_data(struct change *c, const Hawser__RgStatus *status)
 		c->old = rg_rm_policy(c->old_rm, s->name);
 		c->new = rg_rm_policy(c->new_rm, new_name ? new_name : s->name);
 		c->owner = s->owner;
+		c->frozen = s->flags & RG_FLAG_FROZEN;
 		if (s->state == RG_STARTED && c->old && c->new)
 			swaps = rg_each_resource(c->new, hides_data, c) ||
-				(keeps_its_programs(c) && rg_each_resource(c->old, loses_data, c));
+				(rg_each_resource(c->new, is_program, NULL) && rg_each_resource(c->old, loses_data, c));
 	}
 	json_decref(new_names);
 	return swaps;

@@ -127,7 +127,24 @@ static bool keeps_data_in(struct process *p, const char *dir)
 	return writes_into(p, dir);
 }
 
+static bool is_in_cgroup(const struct process *p, const char *const *names)
+{
+	char groups[4096], *rest = groups;
+
+	read_start(p->fd, "cgroup", groups, sizeof(groups));
+	for (const char *part; (part = strsep(&rest, "/\n"));)
+		for (const char *const *name = names; *name; name++)
+			if (!strcmp(part, *name))
+				return true;
+	return false;
+}
+
 pid_t mount_hidden_writer(const char *dir)
+{
+	return mount_hidden_writer_outside(dir, (const char *[]){ NULL });
+}
+
+pid_t mount_hidden_writer_outside(const char *dir, const char *const *cgroups)
 {
 	pid_t found = 0;
 	DIR *proc;
@@ -143,7 +160,7 @@ pid_t mount_hidden_writer(const char *dir)
 		p.fd = p.pid > 0 ? openat(dirfd(proc), e->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 		if (p.fd < 0)
 			continue;
-		if (keeps_data_in(&p, dir))
+		if (keeps_data_in(&p, dir) && !is_in_cgroup(&p, cgroups))
 			found = p.pid;
 		close(p.fd);
 	}

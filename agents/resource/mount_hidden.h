@@ -10,5 +10,7 @@
 
 /* A process that keeps data in dir, a path without links; 0 if there is none; or a negative errno. */
 pid_t mount_hidden_writer(const char *dir);
+/* The same, without the processes in or below these cgroups. Each is the last part of a path; the list ends with NULL. */
+pid_t mount_hidden_writer_outside(const char *dir, const char *const *cgroups);
 
 #endif

@@ -236,8 +236,13 @@ def test_a_running_database_keeps_its_disk(cluster, database):
     put(n1, disk + IP + database)
     assert "was changed while it was frozen" in n2.run("clusvcadm", "-U", "s", "--dry-run").err
     sh(n1, "clusvcadm -U s")
-    assert put(n1, disk.replace("postgresql", "postgresql/") + database).code == 0
-    assert put(n1, IP).code == 0
+    assert put(n1, disk.replace("postgresql", "postgresql/") + database + NGINX).code == 0
+    split = re.sub("(<service name=.s.[^>]*>)(.*?)(<fs [^>]*>)", r'<service name="d">\3</service>\1\2',
+                   n1.read(lab_conf.CLUSTER_CONF), flags=re.S)
+    n1.write("/var/split.conf", re.sub(r'config_version="\d+"', 'config_version="99"', split))
+    assert n1.run("ccs_tool", "update", "--dry-run", "/var/split.conf").code
+    assert "would lose the disk" in put(n1, database).err
+    assert put(n1, NGINX).code == 0
 
 
 def test_no_survival_is_promised_while_an_update_is_applied(cluster):

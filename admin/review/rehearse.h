@@ -27,8 +27,6 @@ struct rehearse_state {
 
 /* 0, or a negative errno: rgmanager runs and does not answer. */
 int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret);
-/* Sets a key in `names` for each service that runs by a former definition. false: there may be more. */
-bool rehearse_ask_owners(const struct rehearse *x, json_t *names);
 
 /* 0, or a negative errno with the reason in why. */
 int rehearse_services(struct rehearse *x, struct clu_buf *why);

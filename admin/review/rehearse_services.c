@@ -275,27 +275,34 @@ static bool ends_maintenance_of_running(const struct rehearse *x, const struct r
 	return state->source != REHEARSE_FILE && ccs_maintenance(x->old) && !ccs_maintenance(x->new);
 }
 
-/*
- * The copy takes each service to run by the version in force. Only its owner knows that an update in maintenance mode has not
- * reached it yet. false: there may be more such services.
- */
-static bool add_postponed(const struct rehearse *x, struct rg_rehearsal *r)
+/* The copy takes each service to run by the version in force. Only its owner knows which resources differ from that. */
+static void add_deferred(const struct rehearse *x, struct rg_rehearsal *r)
 {
-	json_t *outdated = json_object();
-	bool complete = rehearse_ask_owners(x, outdated);
-
 	for (unsigned i = 0; i < r->n; i++) {
 		struct rg_effect *e = r->list[i];
-		const char *name = *e->former ? e->former : e->name;
 
-		if (e->to && !rg_effect_touches(e) && !e->stays_frozen && json_object_get(outdated, name)) {
-			e->kind = RG_EFFECT_CHANGES;
-			clu_buf_str(&e->stops, "the resources that were changed in maintenance mode");
-			clu_buf_str(&e->starts, "their new definitions");
-		}
+		if (!e->ends_deferral || rg_effect_touches(e))
+			continue;
+		e->kind = RG_EFFECT_CHANGES;
+		clu_buf_printf(&e->stops, "the resources that were changed %s",
+			ccs_maintenance(x->old) ? "in maintenance mode" : "during a freeze");
+		clu_buf_str(&e->starts, "their new definitions");
 	}
-	json_decref(outdated);
-	return complete;
+}
+
+/* COMPAT: beside release 1.0.0, the owners report a deferred update only in words. */
+static bool may_miss_deferred(const struct rehearse_state *state, const struct rg_rehearsal *r)
+{
+	Hawser__RgAnswer *a;
+	bool may;
+
+	if (state->source == REHEARSE_LIVE && r->knows_deferrals)
+		return false;
+	a = status_applied();
+	may = !a || !a->done || *a->why;
+	if (a)
+		hawser__rg_answer__free_unpacked(a, NULL);
+	return may;
 }
 
 static void add_notes(struct rehearse *x, const struct rehearse_state *state, const struct rg_rehearsal *r,
@@ -355,15 +362,16 @@ static int run(struct rehearse *x, const struct rehearse_state *state, struct rg
 	in.cluster.wall_us = (uint64_t)time(NULL) * 1000000;
 	e = rg_rehearse(&in, &r);
 	if (e == 0) {
-		bool all_known = !ends_maintenance_of_running(x, state) || add_postponed(x, &r), any;
+		bool any;
 
+		add_deferred(x, &r);
 		add_effects(x, &r);
 		if (state->source != REHEARSE_FILE)
 			add_failing_starts(x, &r);
 		any = json_array_size(json_object_get(x->result, "outcome")) != 0;
 		add_losses(x, &r);
 		add_notes(x, state, &r, &registry.assumed, any);
-		if (!all_known)
+		if (ends_maintenance_of_running(x, state) && may_miss_deferred(state, &r))
 			ccs_model_outcome(x->result, "note", "warning",
 				"Further services may have been changed in maintenance mode. Their changed resources restart.");
 	} else if (e == -ENODATA) {

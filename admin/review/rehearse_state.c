@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,9 +11,6 @@
 #include "rehearse.h"
 #include "rg_cluster.h"
 #include "rg_proto.h"
-
-#define OWNERS_TRIES 100
-#define OWNERS_PAUSE_MS 10
 
 struct draft {
 	Hawser__RgSnapshot snap;
@@ -77,6 +73,7 @@ static void take_service(const Hawser__RgServiceInfo *from, Hawser__RgServiceSta
 	ret->transition_us = from->transition_us;
 	ret->flags = from->flags;
 	ret->why = from->why;
+	ret->deferred = from->deferred;
 	ret->gone = from->removed;
 	ret->armed = from->state == RG_STOPPED && (*from->wait || from->spare);
 }
@@ -116,7 +113,7 @@ static int from_status(const struct rehearse *x, const Hawser__RgStatus *st, str
 	return r;
 }
 
-static int ask(const char *verb, uint64_t version, Hawser__RgAnswer **ret)
+static int ask(const char *verb, Hawser__RgAnswer **ret)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	int r;
@@ -125,7 +122,6 @@ static int ask(const char *verb, uint64_t version, Hawser__RgAnswer **ret)
 		hawser__rg_answer__free_unpacked(*ret, NULL);
 	*ret = NULL;
 	q.verb = (char *)verb;
-	q.version = version;
 	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
 		(ProtobufCMessage **)ret);
 	return r == 0 && !*ret ? -EBADMSG : r;
@@ -134,13 +130,13 @@ static int ask(const char *verb, uint64_t version, Hawser__RgAnswer **ret)
 int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 {
 	Hawser__RgAnswer *a = NULL;
-	int r = x->members.n ? ask("snapshot", 0, &a) : -ECONNREFUSED;
+	int r = x->members.n ? ask("snapshot", &a) : -ECONNREFUSED;
 
 	*ret = (struct rehearse_state){ .source = REHEARSE_LIVE };
 	/* COMPAT: an rgmanager of an earlier release does not know the request. */
 	if (r == -EINVAL || r == -EACCES) {
 		ret->source = REHEARSE_STATUS;
-		r = ask("status", 0, &a);
+		r = ask("status", &a);
 		if (r == 0)
 			r = a->status && a->status->version ? from_status(x, a->status, &ret->snapshot) : -ENODATA;
 	} else if (r == 0) {
@@ -155,23 +151,4 @@ int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
 	return r;
-}
-
-bool rehearse_ask_owners(const struct rehearse *x, json_t *names)
-{
-	Hawser__RgAnswer *a = NULL;
-	bool done = false;
-
-	for (int i = 0; i < OWNERS_TRIES && !done && ask("applied", clu_conf_version(x->old), &a) == 0; i++) {
-		done = a->done;
-		if (!done)
-			(void)poll(NULL, 0, OWNERS_PAUSE_MS);
-	}
-	if (a) {
-		for (size_t i = 0; i < a->n_outdated; i++)
-			json_object_set(names, a->outdated[i], json_true());
-		done = done && (a->all_outdated || !*a->why);
-		hawser__rg_answer__free_unpacked(a, NULL);
-	}
-	return done;
 }

@@ -22,25 +22,12 @@ static void print_json(const Hawser__RgAnswer *a)
 	json_decref(j);
 }
 
-/* Its owner alone knows that an update waits for the unfreeze. */
-static bool was_changed_while_frozen(const char *svc)
-{
-	Hawser__RgAnswer *a = status_applied();
-	bool changed = false;
-
-	for (size_t i = 0; a && i < a->n_outdated; i++)
-		changed = changed || !strcmp(a->outdated[i], svc);
-	if (a)
-		hawser__rg_answer__free_unpacked(a, NULL);
-	return changed;
-}
-
-static void print_text(const Hawser__RgAnswer *a, bool changes)
+static void print_text(const Hawser__RgAnswer *a)
 {
 	struct clu_buf b = CLU_BUF_INIT;
 
 	clu_buf_printf(&b, "Nothing is done. The command would answer: %s%s%s\n", rg_code_text(a->code), *a->why ? ": " : "", a->why);
-	if (!a->n_history && !changes)
+	if (!a->n_history && !a->n_changing)
 		clu_buf_str(&b, "No service would start, stop or move.\n");
 	else if (a->n_history)
 		clu_buf_str(&b, "If every program that it runs ends well:\n\n");
@@ -99,7 +86,6 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 {
 	ProtobufCMessage *m = NULL;
 	const Hawser__RgAnswer *a;
-	bool changes;
 	int r;
 
 	/* Any command may lead to a planned start, and that waits until every member has checked again. */
@@ -117,14 +103,14 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 		return 1;
 	}
 	a = (const Hawser__RgAnswer *)m;
-	changes = !a->code && !strcmp(q->op, "unfreeze") && was_changed_while_frozen(q->svc);
 	if (json)
 		print_json(a);
 	else
-		print_text(a, changes);
+		print_text(a);
 	fflush(stdout);
-	if (changes)
-		fprintf(stderr, "clusvcadm: warning: %s was changed while it was frozen; its changed resources would restart\n", q->svc);
+	for (size_t i = 0; i < a->n_changing; i++)
+		fprintf(stderr, "clusvcadm: warning: %s was changed while %s was frozen; its changed resources would restart\n",
+			a->changing[i], strcmp(a->changing[i], q->svc) != 0 ? q->svc : "it");
 	(void)warn_of_failing_starts(a);
 	if (!strcmp(q->op, "drain") && !a->code && *a->why)
 		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);

@@ -21,7 +21,6 @@ static const struct {
 	{ 70, 70, 7 },
 	{ 80, 81, 7 },
 	{ 90, 91, 8 }, /* obstacles, same_resources */
-	{ 110, 111, 8 }, /* outdated, all_outdated */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -75,7 +74,7 @@ static void drop_answers(struct rg_cluster *c)
 	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		c->svcs[i]->round = c->svcs[i]->n_obstacles = 0;
-		c->svcs[i]->planned = false;
+		c->svcs[i]->planned = c->svcs[i]->deferred = false;
 	}
 }
 

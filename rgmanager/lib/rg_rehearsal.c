@@ -159,12 +159,19 @@ static void find_outdated(struct rg_rehearsal *r, const struct rg_replicas_in *i
 {
 	Hawser__RgSnapshot *snap = hawser__rg_snapshot__unpack(NULL, in->snapshot_len, in->snapshot);
 
+	r->knows_deferrals = rg_has(c, RG_F_ANSWERS);
 	/* The copy has released the claims by now. */
 	if (snap && snap->n_claims)
 		snprintf(r->outdated, sizeof(r->outdated), "%s", snap->claims[0]->svc);
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		if (rg_refusal(c->svcs[i]) || (runs_on(c->svcs[i]) && c->svcs[i]->flags & RG_FLAG_PARTIAL))
 			snprintf(r->outdated, sizeof(r->outdated), "%s", c->svcs[i]->name);
+	for (size_t i = 0; snap && i < snap->n_services; i++) {
+		struct rg_effect *e = rg_rehearsal_find(r, snap->services[i]->name);
+
+		if (e)
+			e->was_deferred = snap->services[i]->deferred;
+	}
 	if (snap)
 		hawser__rg_snapshot__free_unpacked(snap, NULL);
 }
@@ -184,7 +191,7 @@ static void add_wait(struct rg *rg, const struct rg_svc *s, struct rg_effect *e)
 {
 	struct clu_buf *why = &e->why, wait = CLU_BUF_INIT;
 	struct clu_remedy remedy = { 0 };
-	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
+	const struct rg_svc *frozen = rg_frozen_user(&rg->cluster, s);
 
 	if (runs_on(s) && rg->cluster.maintenance)
 		clu_buf_str(&wait, "the end of maintenance mode");
@@ -239,7 +246,7 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 		e->to = runs_on(s);
 		e->state = s ? s->state : RG_STOPPED;
 		e->kind = kind_of(e, rg, s);
-		e->stays_frozen = s && (s->flags & RG_FLAG_FROZEN || rg_frozen_dependent(&rg->cluster, s));
+		e->ends_deferral = e->was_deferred && e->to && !rg_frozen_user(&rg->cluster, s);
 		note_pool(e, s);
 		if (s && e->kind != RG_EFFECT_NONE && (!e->to || e->kind == RG_EFFECT_WAITS))
 			add_wait(rg, s, e);

@@ -31,12 +31,12 @@ struct rg_effect {
 	enum rg_state state; /* after */
 	struct clu_buf why;
 	struct clu_buf stops, starts, reconfigures; /* resources of a running service, with ", " between */
-	bool stays_frozen; /* it, or a service that needs it */
+	bool ends_deferral; /* it also takes an earlier update, which a freeze has deferred; `kind` does not cover that */
 	bool needs_primary; /* it waits for an operator to name one */
 	bool varies; /* the effect depends on which agent ends first */
 	struct rg_ids stranded_by; /* it could survive the loss of any node before, and would not survive that of these */
 	/* private */
-	bool is_new, is_guest, has_stopped, has_started, was_stranded;
+	bool is_new, is_guest, has_stopped, has_started, was_stranded, was_deferred;
 };
 
 struct rg_rehearsal {
@@ -44,6 +44,7 @@ struct rg_rehearsal {
 	unsigned n;
 	char failed[RG_NAME_MAX]; /* a failed service that needs others. Only its node knows whether it really is active */
 	uint32_t unfenced; /* a lost node that is taken to be fenced before the update; 0: none */
+	bool knows_deferrals; /* COMPAT: no member has release 1.0.0 */
 	bool was_moving; /* services were starting or stopping, and are taken to have finished */
 	bool timing_unknown; /* several services change, and the cluster is too large to try other orders */
 	char outdated[RG_NAME_MAX]; /* a service that runs by an earlier cluster.conf or without some resources; "": none */

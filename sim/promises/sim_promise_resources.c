@@ -32,10 +32,16 @@ static bool has_resource(const struct sim_world *w, struct rg_inst *tree, const 
 	return false;
 }
 
+/* Beside release 1.0.0, only the update itself says so. */
+bool sim_shows_deferral(const struct rg *rg, const struct rg_svc *s)
+{
+	return rg_frozen_dependent(&rg->cluster, s) && (s->deferred || !rg_has(&rg->cluster, RG_F_ANSWERS));
+}
+
 /* It runs by an earlier definition, and the tools say so. */
 static bool is_behind(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) || rg_frozen_dependent(&rg->cluster, s) ||
+	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) || sim_shows_deferral(rg, s) ||
 	       (s->local->tree && s->local->tree->has_old_name) ||
 	       rg_lasting_claim(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
 }

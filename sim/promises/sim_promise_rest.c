@@ -362,12 +362,13 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
 
-/* S7: a service that is started is really active on its owner, all of it; unless its new parts lack an agent there. */
-static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, const struct rg_policy *p)
+/* S7: a service that is started is really active on its owner, all of it; unless clustat says why its new parts wait. */
+static void s7_started_is_active(struct sim_world *w, const struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
 	char missing[128];
 
-	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) && !(w->rm_changed && rg_lack_at(s, s->owner)) &&
+	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) &&
+		!(w->rm_changed && (rg_lack_at(s, s->owner) || sim_shows_deferral(rg, s))) &&
 		!all_active(w, p->service, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing,
 			sizeof(missing)))
 		sim_fail(w, "S7: %s is called started on node %u, and %s is not active there", s->name,
@@ -635,7 +636,7 @@ void sim_promises_at_rest(struct sim_world *w)
 			if (w->identities)
 				sim_promise_s7_all_defined_is_active(w, i, s);
 			else
-				s7_started_is_active(w, s, p);
+				s7_started_is_active(w, rg, s, p);
 			s7_runs_where_it_should(w, rg, s, p);
 		}
 		for (unsigned k = 0; k < r->n_res && !w->failure[0]; k++)

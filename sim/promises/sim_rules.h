@@ -201,6 +201,8 @@ void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned n
 struct resource *sim_resource(const struct sim_world *w, const char *name);	/* NULL: it was never heard of */
 
 /* sim_promise_resources.c */
+struct rg;
+bool sim_shows_deferral(const struct rg *rg, const struct rg_svc *s); /* clustat says that its update waits for a dependent */
 void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, const struct rg_svc *s);
 bool sim_is_managed(struct sim_world *w, unsigned node, const char *resource);	/* as a part of a service on that node */
 

@@ -100,6 +100,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_DEPENDENT_ANYWHERE, "case", "a dependent starts on a node without a started instance"),
 	BUG(RGM_INSTANCE_STOPS_FIRST, "case", "the stop of an instance does not wait for its dependents"),
 	BUG(RGM_INSTANCE_STOPS_UNDER_FAILED, "case", "an instance stops though its dependent has failed to"),
+	BUG(RGM_DEFERS_IN_SILENCE, "case", "an owner does not report that an update waits for an unfreeze"),
 	BUG(RGM_CLAIM_NOT_KEPT, "case", "a node releases a claim before it has stopped the resource"),
 	BUG(RGM_DISABLE_RELEASES, "case", "a failed service is disabled though its stop fails again"),
 	BUG(RGM_STOPS_UNDER_LATER, "case", "a changed resource restarts under what was started after it"),

@@ -244,6 +244,15 @@ bool rg_outlives_conf(const struct rg_inst *root)
 	return !root->child && !root->meta->destroy_on_delete && rg_inst_action(root, "migrate") >= 0;
 }
 
+bool rg_delta_exists(struct rg_inst *old, struct rg_inst *now)
+{
+	struct rg_inst *a = old->child, *b = now->child;
+
+	for (; a && b && same_shape(a, b) && compare(a, b) <= LIVE_ONLY; a = rg_inst_walk(old, a))
+		b = rg_inst_walk(now, b);
+	return a || b || (compare(old, now) == DIFFERENT && !rg_outlives_conf(old));
+}
+
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up)
 {
 	struct change c = { 0 };

@@ -2,6 +2,7 @@
 /*
  * A running service takes a new definition:
  *
+ *     defer      while the service, or one that needs it, is frozen
  *     wait       until no other service has a claim on a resource that it gains
  *     refuse     a mount over data in use, until the next update: the end of that use may be a crash of the service
  *     validate   its new and changed resources may refuse; it then runs on as it is, and they are asked again later
@@ -134,6 +135,21 @@ static void apply(struct rg *rg, struct rg_svc *s)
 	rg_plan_free(&up);
 }
 
+void rg_change_report_deferral(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	bool deferred = l->change && l->next && l->next_differs && rg_frozen_user(&rg->cluster, s);
+	Hawser__RgMessage m;
+
+	if (deferred == s->deferred || l->deferral_txn == s->txn || !rg_has(&rg->cluster, RG_F_ANSWERS))
+		return;
+	m = rg_message(RG_M_RESULT, s);
+	m.txn = l->deferral_txn = s->txn;
+	m.code = RG_O_DEFERRED;
+	m.number = deferred;
+	rg_send(rg, &m);
+}
+
 bool rg_change_act(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_obstacle *in_use = rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
@@ -141,7 +157,6 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 
 	if (!l->change || !l->next || !l->tree)
 		return false;
-	/* It waits for the unfreeze, as the frozen service's own new definition does. */
 	if (rg_frozen_dependent(&rg->cluster, s) || rg_change_awaits_answers(rg, s))
 		return false;
 	if (in_use && rg_gains_mountpoint(l)) {

@@ -87,6 +87,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		return;
 	if (!l->active) /* it migrated to us */
 		rg_keep_tree(l);
+	rg_change_report_deferral(rg, s);
 	if (s->req_verb == RG_V_MIGRATE && l->done_txn != s->txn) {
 		rg_op_begin(rg, s, RG_OP_MIGRATE, s->txn);
 		snprintf(l->op.target, sizeof(l->op.target), "%s", rg_node_name(rg, s->target));

@@ -103,6 +103,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 			rg_tree_set_state(tree, RG_I_STARTED);
 	} else {
 		l->next = tree;
+		l->next_differs = tree && rg_delta_exists(l->tree, tree);
 		l->runs_without = gaps.n_agents;
 		l->change = tree ? RG_CHANGE_NEW : RG_CHANGE_NONE;
 		l->next_may_run = l->next_may_run || l->tree_has_gaps;

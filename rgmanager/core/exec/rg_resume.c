@@ -164,6 +164,7 @@ void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed)
 		return;
 	to = s->local;
 	to->next = to->tree;
+	to->next_differs = to->next && from->tree && rg_delta_exists(from->tree, to->next);
 	to->change = RG_CHANGE_NEW;
 	to->resumed = true;
 	to->inited = to->inited && to->inherited;

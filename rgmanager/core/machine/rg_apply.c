@@ -144,6 +144,10 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		rg_start_failure_set(rg, s, s->owner, m->why);
 		rg_set_hides_data(&rg->cluster, s, *m->why && rg_obstacle_at(s, s->owner, RG_DATA_IN_USE) ? s->owner : 0);
 		break;
+	case RG_O_DEFERRED:
+		s->deferred = m->number && rg_has(&rg->cluster, RG_F_ANSWERS);
+		s->local->deferral_txn = 0;
+		break;
 	case RG_O_CONF_RESTART:
 		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
 		rg_route_aim(s, s->owner);

@@ -10,6 +10,11 @@ bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s)
 	return rg_refusal(s) || rg_frozen_dependent(c, s);
 }
 
+const struct rg_svc *rg_frozen_user(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(c, s);
+}
+
 /* A holder that runs on until it gets another resource keeps its own claims just as long. */
 const struct rg_entry *rg_lasting_claim(const struct rg_cluster *c, const struct rg_entry *e)
 {

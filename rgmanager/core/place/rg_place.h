@@ -102,6 +102,7 @@ enum rg_gain { RG_GAINS_NOTHING,
 enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *started);
 /* A frozen service that cannot run without s, directly or through others; NULL: none. */
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s);
+const struct rg_svc *rg_frozen_user(const struct rg_cluster *c, const struct rg_svc *s); /* s if it is frozen, else that */
 /* A service that needs s, and may be active beside it because its stop has failed; NULL: none. */
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s);
 /* What it needs on its own node. These needs form no loop. */

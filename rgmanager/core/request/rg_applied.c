@@ -28,17 +28,12 @@ struct rg_applied {
 	uint64_t version;
 	enum progress progress;
 	char text[MAX_TEXT]; /* a line for each service that keeps a former definition */
-	char outdated[MAX_LINES][RG_NAME_MAX]; /* their names */
-	bool all_outdated;
 };
 
 struct report {
 	enum progress progress;
 	struct clu_buf text;
 	unsigned lines;
-	char *outdated[MAX_LINES * RG_MAX_NODES];
-	size_t n_outdated;
-	bool more_outdated;
 };
 
 static void raise_to(struct report *r, enum progress progress)
@@ -55,27 +50,9 @@ static bool has_room(struct report *r)
 
 /* ---- each member ---- */
 
-static bool same_values(const struct rg_inst *a, const struct rg_inst *b)
-{
-	for (unsigned k = 0; k < b->meta->n_params; k++)
-		if (!rg_same_text(rg_inst_value(a, b->values[k].name), b->values[k].value))
-			return false;
-	return true;
-}
-
-/* rg_delta() would mark the trees. */
-static bool has_other_resources(const struct rg_local *l)
-{
-	struct rg_inst *a = rg_inst_walk(l->tree, l->tree), *b = rg_inst_walk(l->next, l->next);
-
-	for (; a && b && !strcmp(a->key, b->key) && same_values(a, b); a = rg_inst_walk(l->tree, a))
-		b = rg_inst_walk(l->next, b);
-	return a || b;
-}
-
 static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 {
-	const struct rg_svc *frozen = s->flags & RG_FLAG_FROZEN ? s : rg_frozen_dependent(&rg->cluster, s);
+	const struct rg_svc *frozen = rg_frozen_user(&rg->cluster, s);
 	const struct rg_entry *claim = rg_claim_against(&rg->cluster, s, rg->self);
 
 	if (!frozen && claim && !rg_lasting_claim(&rg->cluster, claim)) {
@@ -89,7 +66,6 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 	}
 	if (!has_room(r))
 		return;
-	r->outdated[r->n_outdated++] = (char *)s->name;
 	clu_buf_printf(&r->text, "%s runs on %s by its former definition: ", s->name, rg_node_name(rg, rg->self));
 	if (rg->cluster.maintenance) {
 		clu_buf_str(&r->text, "maintenance mode is on");
@@ -118,7 +94,7 @@ static void report_service(struct rg *rg, const struct rg_svc *s, struct report 
 		raise_to(r, APPLYING);
 	else if (l->op.kind == RG_OP_VALIDATE || l->rebuild)
 		raise_to(r, CHECKING);
-	else if (s->gone || *l->lack || (l->tree && l->next && (l->refusal.len || has_other_resources(l))))
+	else if (s->gone || *l->lack || (l->tree && l->next && (l->refusal.len || l->next_differs)))
 		report_kept(rg, s, r);
 }
 
@@ -138,9 +114,6 @@ static void send_report(struct rg *rg, uint32_t asker)
 		report_service(rg, rg->cluster.svcs[i], &r);
 	m.code = r.progress;
 	m.nodeid = asker;
-	m.outdated = r.outdated;
-	m.n_outdated = r.n_outdated;
-	m.all_outdated = r.lines <= MAX_LINES;
 	m.version = rg->cluster.version;
 	m.why = (char *)clu_buf_text(&r.text);
 	rg_send(rg, &m);
@@ -159,9 +132,6 @@ void rg_on_applied(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	} else if (a && m->nodeid == rg->self && m->code < QUESTION) {
 		*a = (struct rg_applied){ .nodeid = from, .version = m->version, .progress = m->code };
 		snprintf(a->text, sizeof(a->text), "%s", m->why);
-		a->all_outdated = m->all_outdated || !*m->why;
-		for (size_t i = 0; i < m->n_outdated && i < MAX_LINES; i++)
-			snprintf(a->outdated[i], RG_NAME_MAX, "%s", m->outdated[i]);
 	}
 }
 
@@ -176,9 +146,6 @@ static void add_member(const struct rg *rg, const struct rg_node *n, uint64_t ve
 	}
 	raise_to(r, a->progress);
 	clu_buf_str(&r->text, a->text);
-	for (unsigned i = 0; i < MAX_LINES && *a->outdated[i]; i++)
-		r->outdated[r->n_outdated++] = (char *)a->outdated[i];
-	r->more_outdated |= !a->all_outdated;
 	if (under_way && a->progress != DONE && !maintenance_ends(rg))
 		clu_buf_printf(&r->text, "%s still changes resources of its services\n", rg_node_name(rg, n->nodeid));
 }
@@ -267,9 +234,6 @@ void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool u
 		clu_buf_str(&r.text, "\n");
 	}
 	a.done = r.progress == DONE;
-	a.outdated = r.outdated;
-	a.n_outdated = r.n_outdated;
-	a.all_outdated = !r.more_outdated;
 	a.state = (char *)names[r.progress];
 	a.why = (char *)clu_buf_text(&r.text);
 	if (!a.done)

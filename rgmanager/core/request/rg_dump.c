@@ -179,6 +179,7 @@ static void fill_state(const struct rg *rg, const struct rg_svc *s, Hawser__RgSe
 	o->state = rg_lacked_everywhere(&rg->cluster, s) && !rg_ledger_first(s, RG_UNPROVEN, 0) ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
 	o->removed = s->gone;
+	o->deferred = s->deferred;
 	o->failures_in_a_row = rg_pause_ms(s) ? s->failures : 0;
 	o->owner = s->owner;
 	o->last_owner = s->last_owner;

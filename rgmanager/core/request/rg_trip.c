@@ -120,6 +120,9 @@ void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *o
 
 	for (unsigned i = n > RG_MAX_TRIPS ? n - RG_MAX_TRIPS : 0; i < n; i++)
 		add_trip(of, &all[i], &trips);
+	for (struct rg_svc **s = of->cluster.svcs; of->dry_run && s < of->cluster.svcs + of->cluster.n_svcs; s++)
+		if ((*s)->deferred && !rg_frozen_user(&of->cluster, *s))
+			clu_pb_add_text(&trips, CLU_PB_FIELD(rg_answer, changing), (*s)->name);
 	a->done = true;
 	rg_reply_with(rg, client, a, &trips);
 	free(all);

@@ -208,6 +208,7 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
 	const struct rg_entry *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
+	const struct rg_svc *frozen = s->deferred && !rg->cluster.maintenance ? rg_frozen_user(&rg->cluster, s) : NULL;
 
 	if (claim) {
 		rg_entry_text(&rg->cluster, claim, wait);
@@ -222,8 +223,11 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
 		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));
+	} else if (frozen) {
+		clu_buf_printf(wait, "%s to be unfrozen, and runs as it was defined before; its changed resources then restart", frozen->name);
+		clu_remedy_add(remedy, CLU_DO_UNFREEZE, frozen->name);
 	}
-	return claim || rg_refusal(s);
+	return claim || rg_refusal(s) || frozen;
 }
 
 bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)

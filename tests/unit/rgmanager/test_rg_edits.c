@@ -604,6 +604,30 @@ static void a_disk_stays_under_a_frozen_follower(void **state)
 	w_free(w);
 }
 
+#define FOLLOWER "<service name='b' with='a'>" APP "</service>"
+
+static void every_member_shows_an_update_that_waits_for_a_frozen_follower(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) FOLLOWER), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", B), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1(LOGS) FOLLOWER));
+	w_ends(w, 3);
+	w_up(w, 3);
+	for (unsigned n = 1; n <= 3; n++) {
+		assert_non_null(strstr(w_told(w, n, A)->wait, "service:b to be unfrozen"));
+		assert_string_equal(w_told(w, n, A)->remedy, "clusvcadm -U service:b");
+		assert_string_equal(w_told(w, n, B)->wait, "");
+	}
+	w_config(w, CONF("3", ON_1(DISK) FOLLOWER));
+	assert_string_equal(w_told(w, 2, A)->wait, "");
+	w_config(w, CONF("4", ON_1(LOGS) FOLLOWER));
+	assert_int_equal(ask(w, "unfreeze", B), RG_ESUCCESS);
+	assert_true(w_active(w, 1, "fs:logs"));
+	assert_false(w_told(w, 2, A)->deferred);
+	w_free(w);
+}
+
 static void a_service_without_storage_stops_beside_a_frozen_follower(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(RES) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
@@ -663,6 +687,7 @@ int main(void)
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_an_application_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),
+		cmocka_unit_test(every_member_shows_an_update_that_waits_for_a_frozen_follower),
 		cmocka_unit_test(a_service_without_storage_stops_beside_a_frozen_follower),
 		cmocka_unit_test(a_changed_independent_subtree_restarts_alone),
 	};

@@ -145,9 +145,7 @@ static void each_owner_confirms_its_services(void **state)
 	assert_string_equal(applied(w, 3)->why, "");
 	w_config(w, CONF("4", SERVICE("web", "domain=\"d\"", "/w")));
 	assert_string_equal(applied(w, 4)->why, "service:web runs on n1 by its former definition: service:web is frozen\n");
-	a = applied(w, 4);
-	assert_true(a->all_outdated && a->n_outdated == 1);
-	assert_string_equal(a->outdated[0], WEB);
+	assert_true(w_told(w, 2, WEB)->deferred);
 	w_free(w);
 }
 

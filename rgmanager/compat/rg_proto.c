@@ -69,7 +69,7 @@ static void drop_answers(struct rg_cluster *c)
 {
 	c->round = 0;
 	for (unsigned i = 0; i < c->n_nodes; i++) {
-		c->nodes[i].round = 0;
+		c->nodes[i].round = c->nodes[i].unlisted.n = 0;
 		c->nodes[i].answers = c->nodes[i].checked = false;
 	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {

@@ -16,6 +16,8 @@
 #include "rg_machine_priv.h"
 #include "rg_v7.h"
 
+#define UNLISTED_BAR(n, i) ((struct rg_obstacle){ (n)->nodeid, RG_ACTIVE_THERE, .resource = (n)->unlisted.id[i] })
+
 /* ---- rounds ---- */
 
 void rg_plan_answers(struct rg *rg, struct rg_svc *s)
@@ -50,32 +52,50 @@ bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s)
 	return true;
 }
 
-static bool has_hash(void *hash, const struct rg_resource *r)
+/* A bar without a text gets one. */
+static bool is_barred(void *obstacle, const struct rg_resource *r)
 {
-	return rg_identity_hash(r->identity) == *(uint64_t *)hash;
+	struct rg_obstacle *bar = obstacle;
+	bool same = rg_identity_hash(r->identity) == bar->resource;
+
+	if (same && !*bar->why)
+		snprintf(bar->why, sizeof(bar->why), "%.100s was active outside of the cluster's control on a node that has left", r->identity);
+	return same;
 }
 
 const struct rg_obstacle *rg_bar_left_by(const struct rg_svc *s, const struct rg_node *n)
 {
-	return n->answers || s->gone ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
+	return !n || n->answers || s->gone ? NULL : rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
 }
 
-static void follow_resource(struct rg *rg, struct rg_svc *from, struct rg_obstacle bar)
+/* The bar goes to each service that has its resource. While none has, the node keeps it. */
+static void follow_resource(struct rg *rg, struct rg_node *n, struct rg_obstacle bar)
 {
-	/* An added disk may be the barred one under another name. */
-	if (from->disk_since != rg->cluster.version)
-		rg_obstacles_drop(from, bar.nodeid, RG_ACTIVE_THERE);
+	rg_ids_add(&n->unlisted, bar.resource);
 	for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
-		if (rg_each_resource((*s)->policy, has_hash, &bar.resource) && rg_obstacle_set(*s, &bar) < 0)
-			rg->error = -ENOMEM;
+		if (rg_each_resource((*s)->policy, is_barred, &bar)) {
+			rg_ids_del(&n->unlisted, bar.resource);
+			rg->error = rg_obstacle_set(*s, &bar) ?: rg->error;
+		}
 }
 
 void rg_bars_renew(struct rg *rg)
 {
-	for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++)
-		for (unsigned k = 0; k < rg->cluster.n_nodes && (*s)->n_obstacles; k++)
-			if (rg_bar_left_by(*s, &rg->cluster.nodes[k]))
-				follow_resource(rg, *s, *rg_bar_left_by(*s, &rg->cluster.nodes[k]));
+	for (struct rg_node *n = rg->cluster.nodes; n < rg->cluster.nodes + rg->cluster.n_nodes; n++) {
+		for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++) {
+			struct rg_obstacle bar;
+
+			if (!rg_bar_left_by(*s, n))
+				continue;
+			bar = *rg_bar_left_by(*s, n);
+			/* An added disk may be the barred one under another name. */
+			if ((*s)->disk_since != rg->cluster.version)
+				rg_obstacles_drop(*s, n->nodeid, RG_ACTIVE_THERE);
+			follow_resource(rg, n, bar);
+		}
+		for (unsigned i = n->unlisted.n; i--;)
+			follow_resource(rg, n, UNLISTED_BAR(n, i));
+	}
 }
 
 static bool is_gained(void *old, const struct rg_resource *r)
@@ -109,6 +129,7 @@ void rg_answers_void(struct rg *rg, struct rg_node *n, bool all)
 {
 	n->answers = n->checked = false;
 	n->round = 0;
+	n->unlisted.n = all ? 0 : n->unlisted.n;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 		const struct rg_obstacle *active = rg_obstacle_at(s, n->nodeid, RG_ACTIVE_THERE);
@@ -131,18 +152,25 @@ void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 
 void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret)
 {
-	Hawser__RgObstacle one = { PROTOBUF_C_MESSAGE_INIT(&hawser__rg_obstacle__descriptor), .svc = (char *)s->name,
+	Hawser__RgObstacle one = { PROTOBUF_C_MESSAGE_INIT(&hawser__rg_obstacle__descriptor), .svc = (char *)(s ? s->name : ""),
 		.nodeid = o->nodeid, .kind = o->kind, .ability = o->ability, .shortfall = o->shortfall, .why = (char *)o->why,
 		.resource = o->resource, .outlasts_stop = o->outlasts_stop };
 
 	clu_pb_add(ret, CLU_PB_FIELD(rg_obstacles, list), &one.base, NULL);
 }
 
-int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret)
+int rg_obstacles_save(const struct rg_cluster *c, size_t file_room, struct clu_buf *ret)
 {
-	for (unsigned i = 0; i < c->n_svcs; i++)
-		for (unsigned k = 0; k < c->svcs[i]->n_obstacles && !rg_svc_is_over(c->svcs[i]); k++)
-			rg_obstacle_pack(c->svcs[i], &c->svcs[i]->obstacles[k], ret);
+	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs && (!file_room || ret->len < file_room); s++) {
+		if (file_room && (*s)->hides_data && !(*s)->gone)
+			rg_obstacle_pack(*s, &(struct rg_obstacle){ (*s)->hides_data, .kind = RG_DATA_IN_USE }, ret);
+		for (unsigned k = 0; k < (*s)->n_obstacles && !rg_svc_is_over(*s); k++)
+			if (!file_room || &(*s)->obstacles[k] == rg_bar_left_by(*s, rg_node_find(c, (*s)->obstacles[k].nodeid)))
+				rg_obstacle_pack(*s, &(*s)->obstacles[k], ret);
+	}
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++)
+		for (unsigned i = 0; i < n->unlisted.n; i++)
+			rg_obstacle_pack(NULL, &UNLISTED_BAR(n, i), ret);
 	return ret->error;
 }
 
@@ -153,15 +181,16 @@ void rg_set_hides_data(struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid)
 }
 
 /* A group that has placed the service knows better than a file, and so does a member about its own node. */
-static bool is_restored(struct rg *rg, struct rg_svc *s, const struct rg_obstacle *o)
+static void restore(struct rg *rg, struct rg_svc *s, const struct rg_obstacle *o)
 {
-	const struct rg_node *n = clu_conf_node_name(rg->cluster.rm->conf, o->nodeid) ? rg_node_get(rg, o->nodeid) : NULL;
+	struct rg_node *n = clu_conf_node_name(rg->cluster.rm->conf, o->nodeid) ? rg_node_get(rg, o->nodeid) : NULL;
 
-	if (!n || s->gone || s->owner || s->last_owner)
-		return false;
-	if (o->kind == RG_DATA_IN_USE)
+	if (!n || (s ? s->gone || s->owner || s->last_owner : rg->cluster.go))
+		return;
+	if (s && o->kind == RG_DATA_IN_USE)
 		s->hides_data = o->nodeid;
-	return o->kind == RG_ACTIVE_THERE && !n->present && rg_each_resource(s->policy, has_hash, (void *)&o->resource);
+	else if (o->kind == RG_ACTIVE_THERE && !n->present)
+		follow_resource(rg, n, *o);
 }
 
 int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from, bool of_file)
@@ -173,13 +202,18 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgObstacle *e = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
-		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, e->resource,
+		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, (uint32_t)e->resource,
 			e->outlasts_stop, "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
-		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && (!of_file || is_restored(rg, s, &o)) &&
-			rg_obstacle_set(s, &o) < 0)
-			rg->error = -ENOMEM;
+		if (e->kind >= RG_NOBSTACLES || e->ability > RG_UNABLE || !rg->cluster.rm)
+			continue;
+		if (of_file)
+			restore(rg, s, &o);
+		else if (s)
+			rg->error = rg_obstacle_set(s, &o) ?: rg->error;
+		else if (!from && rg_node_find(&rg->cluster, o.nodeid))
+			rg_ids_add(&rg_node_find(&rg->cluster, o.nodeid)->unlisted, o.resource);
 	}
 	hawser__rg_obstacles__free_unpacked(all, NULL);
 	return 0;

@@ -11,7 +11,8 @@
 #include "rg_proto.h"
 
 /* rg_answers.c */
-const struct rg_obstacle *rg_bar_left_by(const struct rg_svc *s, const struct rg_node *n); /* NULL also while the node answers */
+/* file_room 0: all, for a snapshot. Otherwise those that no node would repeat, up to about so many bytes. */
+int rg_obstacles_save(const struct rg_cluster *c, size_t file_room, struct clu_buf *ret);
 void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret); /* appends to RgObstacles */
 
 /* rg_apply.c */

@@ -20,7 +20,7 @@ void rg_set_hides_data(struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid);
 void rg_answers_void(struct rg *rg, struct rg_node *n, bool all); /* all: also what it has found active */
 void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s); /* those of nodes that have left in order */
 void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why); /* its start has failed on its owner */
-int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret);
+const struct rg_obstacle *rg_bar_left_by(const struct rg_svc *s, const struct rg_node *n); /* NULL also while the node answers */
 int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from, bool of_file); /* from 0: as packed */
 
 /* rg_in_place.c */

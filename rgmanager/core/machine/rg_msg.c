@@ -90,7 +90,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgSnapshot snap = HAWSER__RG_SNAPSHOT__INIT, *dst = &snap;
 	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT, obstacles = CLU_BUF_INIT;
 	bool whole = rg_decisions_pack(rg, &decisions) == 0 && rg_syncs_save(src, &syncs) == 0 &&
-		     rg_obstacles_save(src, &obstacles) == 0;
+		     rg_obstacles_save(src, 0, &obstacles) == 0;
 
 	CLUSTER_FIELDS(RG_COPY_FIELD);
 	rg_proto_save(src, &snap);

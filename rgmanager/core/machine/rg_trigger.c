@@ -167,6 +167,7 @@ void rg_apply_answers(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 	} else if (m->code == RG_ANSWERS_CHECKED && n->answers && m->version == rg->cluster.version &&
 		   m->number <= rg->cluster.round) {
 		n->checked = true;
+		n->unlisted.n = 0;
 		n->round = m->number;
 		replace_obstacles(rg, n->nodeid, m, 0, RG_NCHECKED);
 	} else {

@@ -216,7 +216,7 @@ bool rg_may_run_services(const struct rg *rg, const struct rg_node *n)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (rg_bar_left_by(rg->cluster.svcs[i], n))
 			return true;
-	return rg_noted_at(rg, n->nodeid) || rg_maintenance_misses(&rg->cluster, n);
+	return n->unlisted.n || rg_noted_at(rg, n->nodeid) || rg_maintenance_misses(&rg->cluster, n);
 }
 
 static void absent_node_is_off(struct rg *rg, struct rg_node *n)

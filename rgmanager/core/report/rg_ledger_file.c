@@ -97,17 +97,6 @@ static bool is_unattended(const struct rg *rg, const struct rg_entry *claim)
 	return !rg_takes_part(rg_node_find(&rg->cluster, claim->nodeid)) || (s && rg_is_in_left_digest(rg, s, claim->nodeid));
 }
 
-static void pack_bars(const struct rg_cluster *c, struct clu_buf *ret)
-{
-	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs && ret->len < MAX_BYTES / 2; s++) {
-		if ((*s)->hides_data && !(*s)->gone)
-			rg_obstacle_pack(*s, &(struct rg_obstacle){ (*s)->hides_data, .kind = RG_DATA_IN_USE }, ret);
-		for (unsigned k = 0; k < c->n_nodes && (*s)->n_obstacles; k++)
-			if (rg_bar_left_by(*s, &c->nodes[k]))
-				rg_obstacle_pack(*s, rg_bar_left_by(*s, &c->nodes[k]), ret);
-	}
-}
-
 static void pack_summary(const struct rg *rg, struct clu_buf *ret)
 {
 	const struct rg_cluster *c = &rg->cluster;
@@ -116,7 +105,7 @@ static void pack_summary(const struct rg *rg, struct clu_buf *ret)
 	uint32_t drained[RG_MAX_NODES];
 
 	pack_services(rg, ret);
-	pack_bars(c, &bars);
+	ret->error = rg_obstacles_save(c, MAX_BYTES / 2, &bars) ?: ret->error;
 	m.obstacles = (ProtobufCBinaryData){ bars.len, (uint8_t *)bars.data };
 	m.version = ret->len ? c->version : 0;
 	m.drains = c->drains;
@@ -125,7 +114,6 @@ static void pack_summary(const struct rg *rg, struct clu_buf *ret)
 		if (c->nodes[i].drained)
 			drained[m.n_drained++] = c->nodes[i].nodeid;
 	clu_pb_pack(ret, &m.base);
-	ret->error = bars.error ? bars.error : ret->error;
 	clu_buf_free(&bars);
 	for (unsigned i = 0; i < c->claims.n; i++)
 		if (c->claims.list[i].nodeid != rg->self && is_unattended(rg, &c->claims.list[i]))

@@ -7,9 +7,9 @@
 
 #include "clu_hash.h"
 
-uint64_t rg_identity_hash(const char *identity)
+uint32_t rg_identity_hash(const char *identity)
 {
-	return clu_fnv64(CLU_FNV64_BASIS, identity, strlen(identity));
+	return (uint32_t)clu_fnv64(CLU_FNV64_BASIS, identity, strlen(identity));
 }
 
 struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind)

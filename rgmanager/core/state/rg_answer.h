@@ -30,12 +30,12 @@ struct rg_obstacle {
 	enum rg_obstacle_kind kind;
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
-	uint64_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none */
+	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none */
 	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active */
 	char why[RG_WHY_MAX];
 };
 
-uint64_t rg_identity_hash(const char *identity);
+uint32_t rg_identity_hash(const char *identity);
 struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* NULL: none */
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b); /* each may be NULL */
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o); /* 0 or -ENOMEM */

@@ -65,6 +65,11 @@ enum rg_maintenance {
 	RG_NMAINT
 };
 
+struct rg_ids {
+	unsigned n;
+	uint32_t id[RG_MAX_NODES];
+};
+
 struct rg_node {
 	uint32_t nodeid;
 	bool present; /* group member */
@@ -87,11 +92,7 @@ struct rg_node {
 	bool surveyed; /* COMPAT: it has answered for all services at once (rg_v7_survey.c) */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
-};
-
-struct rg_ids {
-	unsigned n;
-	uint32_t id[RG_MAX_NODES];
+	struct rg_ids unlisted; /* hashes of resources that it has left active, and that cluster.conf has lost since */
 };
 
 /* Why a node cannot run a service: the agent that it lacks, or the error of its last start. */

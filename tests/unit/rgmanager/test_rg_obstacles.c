@@ -246,6 +246,33 @@ static void the_bar_of_a_node_that_has_left_follows_the_disk(void **state)
 	w_free(w);
 }
 
+static void the_bar_of_a_node_that_has_left_returns_with_the_disk(void **state)
+{
+	for (int fenced = 0; fenced < 2; fenced++) {
+		struct world *w = checked_with_ledger(HEAD("1") DOMAINS TAIL);
+
+		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+		answer_all(w, MISPLACED);
+		w_ends(w, 2);
+		w_config(w, HEAD("3") DOMAINS TAIL);
+		w_ends(w, 1);
+		w_ends(w, 3);
+		w_up(w, 1);
+		w_up(w, 3);
+		w_same(w);
+		if (fenced)
+			w_fenced(w, 2, "agent");
+		w_config(w, HEAD("4") DOMAINS WITH_DISK("") TAIL);
+		check_again(w, NULL);
+		assert_int_equal(w_logged(w, "start fs:f"), fenced);
+		assert_true(fenced || strstr(w_told(w, 3, DB)->wait, "an operator on n2: fs:/dev/sdb was active"));
+		w_up(w, 2);
+		check_again(w, NULL);
+		w_expect(w, DB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
 static void a_removed_disk_inside_the_mount_point_is_no_excuse(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'>"
@@ -710,6 +737,7 @@ int main(void)
 		cmocka_unit_test(an_old_file_revives_no_refusal),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_outlasts_all_other_members),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_follows_the_disk),
+		cmocka_unit_test(the_bar_of_a_node_that_has_left_returns_with_the_disk),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),

@@ -18,6 +18,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#define STACK_BYTES (32 * 1024) /* of a child that shares the daemon's memory */
+
 extern char **environ;
 
 static struct rlimit files_before;	/* rlim_max 0: not changed */
@@ -148,8 +150,42 @@ static bool can_clone_into(int cgroup)
 	return works;
 }
 
+/*
+ * As clone_into(), without a copy of the daemon's page tables; the daemon waits for the exec. glibc 2.34 has no function for
+ * this. syscall(2) does not serve: the child would return on an empty stack.
+ */
+static pid_t vfork_into(int cgroup, struct launch *l)
+{
+#if defined(__x86_64__) && defined(__LP64__)
+	_Alignas(64) char stack[STACK_BYTES];
+	struct clone_args args = { .flags = CLONE_VM | CLONE_VFORK | CLONE_INTO_CGROUP, .exit_signal = SIGCHLD,
+		.stack = (uintptr_t)stack, .stack_size = sizeof(stack), .cgroup = (uint64_t)cgroup };
+	long result = SYS_clone3;
+
+	__asm__ volatile("syscall\n\t"
+			 "test %%rax, %%rax\n\t"
+			 "jnz 1f\n\t"
+			 "mov %[launch], %%rdi\n\t"
+			 "call *%[main]\n"
+			 "1:"
+			 : "+&a"(result)
+			 : "D"(&args), "S"(sizeof(args)), [main] "r"(child_main), [launch] "r"(l)
+			 : "rcx", "r11", "cc", "memory");
+	return result < 0 ? -1 : (pid_t)result;
+#else
+	return clone_into(cgroup);
+#endif
+}
+
+static bool may_vfork(const struct clu_run *run)
+{
+	size_t len = vfork_folder ? strlen(vfork_folder) : 0;
+
+	return len && !strncmp(run->argv[0], vfork_folder, len) && run->argv[0][len] == '/';
+}
+
 /* fork(2). Moving a process into a cgroup waits for an RCU grace period; creating it there does not. */
-static pid_t fork_into(const char *path)
+static pid_t fork_into(const char *path, struct launch *l)
 {
 	bool fresh;
 	int cgroup, procs;
@@ -163,7 +199,7 @@ static pid_t fork_into(const char *path)
 	if (cgroup < 0)
 		return clu_wants_room(-errno) ? -1 : fork();
 	if (fresh && can_clone_into(cgroup))
-		pid = clone_into(cgroup);
+		pid = may_vfork(l->run) ? vfork_into(cgroup, l) : clone_into(cgroup);
 	if (pid < 0) {
 		pid = fork();
 		procs = pid ? -1 : openat(cgroup, "cgroup.procs", O_WRONLY | O_CLOEXEC);
@@ -185,24 +221,16 @@ void clu_child_try_cgroup(const char *path)
 	(void)rmdir(path);
 }
 
-/* clone(2) cannot create a process in a cgroup. */
-static bool may_vfork(const struct clu_run *run)
-{
-	size_t len = vfork_folder ? strlen(vfork_folder) : 0;
-
-	return len && !run->cgroup && !strncmp(run->argv[0], vfork_folder, len) && run->argv[0][len] == '/';
-}
-
 /* The new process, or a negative errno. */
 static pid_t launch(struct launch *l)
 {
-	_Alignas(64) char stack[64 * 1024]; /* used from its middle, so it may grow in either direction */
+	_Alignas(64) char stack[2 * STACK_BYTES]; /* used from its middle, so it may grow in either direction */
 	pid_t pid;
 
-	if (may_vfork(l->run))
+	if (may_vfork(l->run) && !l->run->cgroup)
 		pid = clone(child_main, stack + sizeof(stack) / 2, CLONE_VM | CLONE_VFORK | SIGCHLD, l);
 	else
-		pid = fork_into(l->run->cgroup);
+		pid = fork_into(l->run->cgroup, l);
 	if (!pid)
 		_exit(child_main(l));
 	return pid < 0 ? -errno : pid;

@@ -33,6 +33,7 @@ libadmin_la_SOURCES += \
 	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
 libadmin_la_SOURCES += \
 	admin/review/review_agents.h admin/review/review_agents.c admin/review/ccs_mounts.h admin/review/ccs_mounts.c \
+	admin/review/review_ask.h admin/review/review_ask.c \
 	admin/review/ccs_confirm.h admin/review/ccs_confirm.c admin/review/ccs_veto.h admin/review/ccs_veto.c
 
 sbin_PROGRAMS += clustat clusvcadm cman_tool ccs_tool
@@ -86,7 +87,7 @@ ccs_tool_LDADD = libccstool.la libadmin.la libcmantake.la libcmanoutcome.la \
 
 hawser_rehearse_SOURCES = \
 	admin/review/rehearse.h admin/review/rehearse_corosync.c admin/review/rehearse_main.c admin/review/rehearse_services.c \
-	admin/review/rehearse_state.c
+	admin/review/rehearse_probe.c admin/review/rehearse_state.c
 hawser_rehearse_CPPFLAGS = $(ADMIN_CPPFLAGS)
 hawser_rehearse_LDADD = librgagents.la $(ADMIN_LIBS)
 

@@ -4,21 +4,18 @@
 #include "ccs_mounts.h"
 
 #include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "clu_capture.h"
 #include "clu_clock.h"
 #include "clu_conf_name.h"
-#include "clu_path.h"
 #include "clu_preflight.h"
+#include "cman_info.h"
+#include "review_ask.h"
 #include "rg_identity.h"
 #include "rg_life.h"
 #include "rg_rename.h"
 
-#define ASK_S 5 /* for one question; after so long no further one is asked */
+#define ASK_S 5 /* for one question; after so long no further added mount is asked about */
 
 /* The update of one running service. */
 struct change {
@@ -26,30 +23,17 @@ struct change {
 	const struct rg_policy *old, *new;
 	uint32_t self, owner;
 	bool frozen;
-	uint64_t until_ms;
+	uint64_t until_ms; /* of the questions about added mounts */
 	struct clu_buf *why;
 };
 
-/* Takes the arguments of query_writer(). Returns its process; 0: there is none, or the owner has not answered. */
+/* Takes the arguments of query_writer(). Returns its process; 0: there is none; -1: the owner could not tell. */
 static int ask_owner(const struct change *c, json_t *arguments)
 {
-	json_t *query = json_pack("{s:I, s:s, s:o}", "to", (json_int_t)(c->owner == c->self ? 0 : c->owner), "name", "writer",
-		"arguments", arguments);
-	char program[PATH_MAX], *text = json_dumps(query, JSON_COMPACT);
-	const struct clu_capture_input in[2] = { { text, text ? strlen(text) : 0 } };
-	struct clu_buf out = CLU_BUF_INIT;
-	json_t *result = NULL;
-	int pid;
+	json_t *result = review_ask(c->owner == c->self ? 0 : c->owner, "writer", arguments, ASK_S);
+	int pid = json_object_get(result, "pid") ? (int)json_integer_value(json_object_get(result, "pid")) : -1;
 
-	snprintf(program, sizeof(program), "%s/hawser-tasks", clu_path(CLU_PATH_LIBEXEC));
-	if (clu_clock_ms(CLOCK_MONOTONIC) < c->until_ms &&
-		clu_capture_with_input((const char *[]){ program, "--ask", NULL }, in, ASK_S, &out, NULL) == 0)
-		result = json_loadb(clu_buf_text(&out), out.len, 0, NULL);
-	pid = (int)json_integer_value(json_object_get(result, "pid"));
 	json_decref(result);
-	clu_buf_free(&out);
-	free(text);
-	json_decref(query);
 	return pid;
 }
 
@@ -71,16 +55,17 @@ static bool mounts_on(void *folder, const struct rg_resource *r)
 	return own && !strcmp(own, folder);
 }
 
+/* An owner that is silent here refuses the mount itself (rg_change.c). */
 static bool hides_data(void *ctx, const struct rg_resource *r)
 {
 	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
 	const struct change *c = ctx;
 	int pid;
 
-	if (!folder || rg_each_resource(c->old, mounts_on, (void *)folder))
+	if (!folder || rg_each_resource(c->old, mounts_on, (void *)folder) || clu_clock_ms(CLOCK_MONOTONIC) >= c->until_ms)
 		return false;
 	pid = ask_owner(c, json_pack("{s:s}", "folder", folder));
-	if (!pid)
+	if (pid <= 0)
 		return false;
 	clu_buf_printf(c->why, "a new mount of %s would hide data that is in use: on %s, process %d keeps data in %s. ", c->old->name,
 		clu_conf_name_or_id(c->old_rm->conf, c->owner), pid, folder);
@@ -179,8 +164,13 @@ static bool loses_data(void *ctx, const struct rg_resource *r)
 		return false;
 	pid = ask_owner(c, json_pack("{s:s, s:b, s:o, s:o}", "folder", folder, "mounted", true, "unless", mountpoints_beside(c),
 				   "except", cgroups_of_removed_programs(c)));
-	if (!pid)
-		return false;
+	if (pid < 0)
+		clu_buf_printf(c->why,
+			"%s would lose the disk in %s, and %s has not told whether a process keeps data there. Run \"systemctl restart "
+			"hawser-tasks\" on that node, or disable the service, and repeat the update; or add --force",
+			c->old->name, folder, clu_conf_name_or_id(c->old_rm->conf, c->owner));
+	if (pid <= 0)
+		return pid < 0;
 	clu_buf_printf(c->why,
 		"%s would lose the disk in %s, where process %d keeps data on %s, and go on with the node's own files there: keep "
 		"that mount. Is the data to leave the disk? ",
@@ -197,24 +187,57 @@ static void note_new_name(void *ctx, const struct rg_policy *old, const struct r
 	json_object_set_new(ctx, old->name, json_string(now->name));
 }
 
+static bool swaps_on(struct change *c, uint32_t nodeid)
+{
+	c->owner = nodeid;
+	return rg_each_resource(c->new, hides_data, c) ||
+	       (rg_each_resource(c->new, is_program, NULL) && rg_each_resource(c->old, loses_data, c));
+}
+
+/* false: one of the two files lacks the service. */
+static bool select_service(struct change *c, const json_t *new_names, const char *name)
+{
+	c->old = rg_rm_policy(c->old_rm, name);
+	c->new = rg_rm_policy(c->new_rm, json_string_value(json_object_get(new_names, name)) ?: name);
+	return c->old && c->new;
+}
+
+static bool swaps_on_owners(struct change *c, const json_t *new_names, const Hawser__RgStatus *status)
+{
+	c->self = status->nodeid;
+	c->until_ms = clu_clock_ms(CLOCK_MONOTONIC) + ASK_S * 1000;
+	for (size_t i = 0; i < status->n_services; i++) {
+		const Hawser__RgServiceInfo *s = status->services[i];
+
+		c->frozen = s->flags & RG_FLAG_FROZEN;
+		if (s->state == RG_STARTED && select_service(c, new_names, s->name) && swaps_on(c, s->owner))
+			return true;
+	}
+	return false;
+}
+
+/* Any member may be the owner. Only removed mounts are asked about, since the owner alone has those. */
+static bool swaps_on_members(struct change *c, const json_t *new_names)
+{
+	const struct cman_info *info;
+
+	if (cman_info_get(&info) < 0)
+		return false;
+	c->self = info->own_id;
+	for (const struct cman_member *m = info->members; m < info->members + info->n_members; m++)
+		for (unsigned i = 0; m->member && i < c->old_rm->n_policies; i++)
+			if (select_service(c, new_names, c->old_rm->policies[i].name) && swaps_on(c, m->nodeid))
+				return true;
+	return false;
+}
+
 static bool any_swaps_data(struct change *c, const Hawser__RgStatus *status)
 {
 	json_t *new_names = json_object();
-	bool swaps = false;
+	bool swaps;
 
 	(void)rg_renames(c->old_rm, c->new_rm, true, note_new_name, new_names);
-	for (size_t i = 0; i < status->n_services && !swaps; i++) {
-		const Hawser__RgServiceInfo *s = status->services[i];
-		const char *new_name = json_string_value(json_object_get(new_names, s->name));
-
-		c->old = rg_rm_policy(c->old_rm, s->name);
-		c->new = rg_rm_policy(c->new_rm, new_name ? new_name : s->name);
-		c->owner = s->owner;
-		c->frozen = s->flags & RG_FLAG_FROZEN;
-		if (s->state == RG_STARTED && c->old && c->new)
-			swaps = rg_each_resource(c->new, hides_data, c) ||
-				(rg_each_resource(c->new, is_program, NULL) && rg_each_resource(c->old, loses_data, c));
-	}
+	swaps = status ? swaps_on_owners(c, new_names, status) : swaps_on_members(c, new_names);
 	json_decref(new_names);
 	return swaps;
 }
@@ -222,7 +245,7 @@ static bool any_swaps_data(struct change *c, const Hawser__RgStatus *status)
 bool ccs_mounts_swap_data(const struct clu_conf *in_force, const struct clu_conf *new, const Hawser__RgStatus *status,
 	struct clu_buf *why)
 {
-	struct change c = { .self = status->nodeid, .until_ms = clu_clock_ms(CLOCK_MONOTONIC) + ASK_S * 1000, .why = why };
+	struct change c = { .why = why };
 	struct clu_buf of_validator = CLU_BUF_INIT;
 	const bool swaps = rg_rm_read((struct clu_conf *)in_force, &c.old_rm, &of_validator) == 0 &&
 			   rg_rm_read((struct clu_conf *)new, &c.new_rm, &of_validator) == 0 && any_swaps_data(&c, status);

@@ -522,7 +522,7 @@ static bool swaps_data(const struct clu_conf *in_force, const struct clu_conf *n
 
 	if (clu_running("rgmanager"))
 		(void)ask("status", &a);
-	swaps = a && a->status && ccs_mounts_swap_data(in_force, new, a->status, why);
+	swaps = (a || clu_running("cmand")) && ccs_mounts_swap_data(in_force, new, a ? a->status : NULL, why);
 	drop(a);
 	return swaps;
 }

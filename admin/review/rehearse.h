@@ -32,4 +32,9 @@ int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret);
 int rehearse_services(struct rehearse *x, struct clu_buf *why);
 int rehearse_corosync(struct rehearse *x, struct clu_buf *why);
 
+struct rg_effect;
+struct rg_rehearsal;
+bool rehearse_redefines(const struct rehearse *x, const struct rg_effect *e); /* a running service starts by a new definition */
+void rehearse_probe(struct rehearse *x, const struct rg_rehearsal *r);
+
 #endif

@@ -2,7 +2,7 @@
 /*
  * hawser-rehearse OLD NEW [MEMBER...]: what an update would do, as JSON. ccs_tool and ccsd run it (ccs_outcome.h).
  * With the node ids of members, it begins from the state of this node's rgmanager. It changes nothing, and of an agent it runs
- * only meta-data.
+ * only meta-data. The owners of changed services probe them.
  */
 #include "config.h"
 

@@ -195,15 +195,20 @@ static void add_effects(struct rehearse *x, const struct rg_rehearsal *r)
 
 /* ---- starts that would fail ---- */
 
-static bool changes_resources_of(const struct rehearse *x, const char *service)
+static bool changes(const struct rehearse *x, const char *service, bool also_by_attribute)
 {
 	size_t len = strlen(service);
 
 	for (const struct ccs_change *c = x->diff.list; c < x->diff.list + x->diff.n; c++)
-		for (const char *at = c->services; !c->is_policy && (at = strstr(at, service)); at += len)
+		for (const char *at = c->services; (also_by_attribute || !c->is_policy) && (at = strstr(at, service)); at += len)
 			if (at[len] == '\n')
 				return true;
 	return false;
+}
+
+bool rehearse_redefines(const struct rehearse *x, const struct rg_effect *e)
+{
+	return e->from && e->to && rg_effect_touches(e) && changes(x, e->pool, e->kind == RG_EFFECT_RESTARTS);
 }
 
 /* The members check the version in force, so their findings say nothing about new resources. */
@@ -215,7 +220,7 @@ static void add_failing_starts(struct rehearse *x, const struct rg_rehearsal *r)
 		const struct rg_effect *e = r->list[i];
 		struct clu_buf text = CLU_BUF_INIT;
 
-		if (!e->to || !rg_effect_touches(e) || changes_resources_of(x, e->pool))
+		if (!e->to || !rg_effect_touches(e) || changes(x, e->pool, false))
 			continue;
 		if (!findings)
 			findings = status_findings();
@@ -368,6 +373,8 @@ static int run(struct rehearse *x, const struct rehearse_state *state, struct rg
 		add_effects(x, &r);
 		if (state->source != REHEARSE_FILE)
 			add_failing_starts(x, &r);
+		if (state->source == REHEARSE_LIVE)
+			rehearse_probe(x, &r);
 		any = json_array_size(json_object_get(x->result, "outcome")) != 0;
 		add_losses(x, &r);
 		add_notes(x, state, &r, &registry.assumed, any);

@@ -258,3 +258,30 @@ def test_no_survival_is_promised_while_an_update_is_applied(cluster):
     assert "an update is under way" in problems(n2)
     sh(n1, "touch /run/go")
     wait_for(lambda: "under way" not in problems(n2), "the verdict")
+
+
+def test_a_mount_is_not_removed_unseen(cluster):
+    n1, n2 = cluster.lab.nodes
+    writer = '<systemd name="w" unit="writer"/>'
+    for node in n1, n2:
+        node.write(UNITS + "writer.service", "[Service]\nStandardOutput=append:/var/my-data/rows\n" + SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    assert put(n1, DISK + writer).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    sh(n1, "systemctl stop hawser-tasks")
+    assert "n1 has not told whether a process keeps data there" in put(n2, writer).err
+    sh(n1, "systemctl restart hawser-tasks")
+    sh(n2, "systemctl stop rgmanager")
+    assert "would lose the disk in /var/my-data, where process" in put(n2, writer).err
+    assert is_mounted(n1, "/var/my-data")
+
+
+def test_a_dry_run_probes_the_new_definition(cluster):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, IP).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    n2.write("/var/guard.xml", '<service name="s" domain="routers" guard="1">%s</service>' % IP)
+    sh(n1, "systemctl stop dlmd")
+    wait_for(lambda: "would be refused or fail on n1" in sh(n2, "ccs_tool put --dry-run /var/guard.xml"), "the warning")
+    sh(n1, "systemctl start dlmd")
+    assert "would be refused" not in sh(n2, "ccs_tool put --dry-run /var/guard.xml")

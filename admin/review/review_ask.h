@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The review of an update asks the machines through hawser-tasks. Unlike query_ask(), this frees what it takes. */
+#ifndef REVIEW_ASK_H
+#define REVIEW_ASK_H
+
+#include <jansson.h>
+#include <stdint.h>
+
+/* Takes the arguments. Node 0 is this machine, which needs no server. NULL: there was no answer in time. */
+json_t *review_ask(uint32_t nodeid, const char *query, json_t *arguments, unsigned deadline_s);
+
+#endif

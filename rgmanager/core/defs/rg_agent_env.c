@@ -124,17 +124,16 @@ static void add_clone(struct rg_agent_env *e, const struct rg_inst *i)
  */
 static void add_ocf(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, uint32_t deadline_ms)
 {
-	char key[256], ms[16];
+	char key[256];
 
 	snprintf(key, sizeof(key), "%s", i->key);
 	for (char *c = key; *c; c++)
 		if (*c == '/' || *c == ':')
 			*c = '-';
-	snprintf(ms, sizeof(ms), "%u", a->timeout_s ? a->timeout_s * 1000 : deadline_ms);
 	add(e, "", "OCF_ROOT", "/usr/lib/ocf");
 	add(e, "", "OCF_RESOURCE_INSTANCE", i->ocf_name ? i->ocf_name : key);
 	add_origin(e, i->meta->path);
-	add(e, "", "OCF_RESKEY_CRM_meta_timeout", ms);
+	add_number(e, "OCF_RESKEY_CRM_meta_timeout", a->timeout_s ? a->timeout_s * 1000 : deadline_ms);
 	/* Interval 0 marks a probe. In a recurring check, some agents repair the resource on the node that checks. */
 	if (!strcmp(a->name, "monitor"))
 		add_number(e, "OCF_RESKEY_CRM_meta_interval", i->state == RG_I_STOPPED ? 0 : a->interval_s * 1000);

@@ -54,24 +54,27 @@ void rg_plan_free(struct rg_plan *p)
 
 typedef void visit_fn(struct rg_plan *p, struct rg_inst *i);
 
-/* Children of one type, backwards if asked. */
-static void visit_type(struct rg_plan *p, struct rg_inst *first, const char *type, bool backwards, visit_fn *fn)
-{
-	if (!first)
-		return;
-	if (backwards)
-		visit_type(p, first->next, type, backwards, fn);
-	if (!strcmp(first->meta->type, type))
-		fn(p, first);
-	if (!backwards)
-		visit_type(p, first->next, type, backwards, fn);
-}
-
 static unsigned level_of(const struct rg_inst *c, bool stop)
 {
 	const struct rg_meta_child *t = rg_meta_child(c->parent->meta, c->meta->type);
 
 	return !t ? 0 : stop ? t->stop : t->start;
+}
+
+/*
+ * Children of one type, backwards for a stop. NULL: those without a level for this direction. One with a start level alone is
+ * stopped among these.
+ */
+static void visit_type(struct rg_plan *p, struct rg_inst *c, const char *type, bool stop, visit_fn *fn)
+{
+	if (!c)
+		return;
+	if (stop)
+		visit_type(p, c->next, type, stop, fn);
+	if (type ? !strcmp(c->meta->type, type) : !level_of(c, stop))
+		fn(p, c);
+	if (!stop)
+		visit_type(p, c->next, type, stop, fn);
 }
 
 static void visit_levels(struct rg_plan *p, struct rg_inst *i, bool stop, visit_fn *fn)
@@ -84,36 +87,23 @@ static void visit_levels(struct rg_plan *p, struct rg_inst *i, bool stop, visit_
 				visit_type(p, i->child, m->children[k].type, stop, fn);
 }
 
-/* Children without a level for this direction. One with a start level alone is stopped among these. */
-static void visit_unlevelled(struct rg_plan *p, struct rg_inst *c, bool stop, visit_fn *fn)
-{
-	if (!c)
-		return;
-	if (stop)
-		visit_unlevelled(p, c->next, stop, fn);
-	if (!level_of(c, stop))
-		fn(p, c);
-	if (!stop)
-		visit_unlevelled(p, c->next, stop, fn);
-}
-
 static void add_starts(struct rg_plan *p, struct rg_inst *i)
 {
 	rg_plan_add(p, i, RG_STEP_START, "start");
 	visit_levels(p, i, false, add_starts);
-	visit_unlevelled(p, i->child, false, add_starts);
+	visit_type(p, i->child, NULL, false, add_starts);
 }
 
 static void add_checks(struct rg_plan *p, struct rg_inst *i)
 {
 	rg_plan_add(p, i, RG_STEP_CHECK, NULL);
 	visit_levels(p, i, false, add_checks);
-	visit_unlevelled(p, i->child, false, add_checks);
+	visit_type(p, i->child, NULL, false, add_checks);
 }
 
 static void add_stops(struct rg_plan *p, struct rg_inst *i)
 {
-	visit_unlevelled(p, i->child, true, add_stops);
+	visit_type(p, i->child, NULL, true, add_stops);
 	visit_levels(p, i, true, add_stops);
 	rg_plan_add(p, i, RG_STEP_STOP, "stop");
 }

@@ -8,17 +8,10 @@
 
 _Static_assert(RG_NPROBES <= 32, "a node has one bit for each probe");
 
-static const char *attr_or_empty(const struct clu_node *x, const char *name)
-{
-	const char *value = clu_node_attr(x, name);
-
-	return value ? value : "";
-}
-
 static void read_health(const struct clu_node *rm, struct rg_probe *ret)
 {
-	const char *gateways = attr_or_empty(rm, "health_gateway"), *disks = attr_or_empty(rm, "health_disks");
-	const char *program = attr_or_empty(rm, "health_program");
+	const char *gateways = clu_node_attr(rm, "health_gateway") ?: "", *disks = clu_node_attr(rm, "health_disks") ?: "";
+	const char *program = clu_node_attr(rm, "health_program") ?: "";
 	uint32_t interval_s = rg_meta_seconds(clu_node_attr(rm, "health_interval"));
 
 	if (*gateways || *disks)

@@ -26,26 +26,17 @@ struct resource {
 struct search {
 	struct candidate *candidates;
 	unsigned n_candidates;
-	struct resource *resources;
-	unsigned n_resources, room;
+	struct clu_buf resources; /* of struct resource */
 	bool all_names;
 	bool nomem;
 };
 
 static void add_key(struct search *q, const char *key)
 {
-	struct resource *list = q->resources;
+	struct resource r = { .candidate = q->n_candidates };
 
-	if (q->n_resources == q->room) {
-		list = realloc(list, (2 * q->room + 16) * sizeof(*list));
-		q->nomem = q->nomem || !list;
-		if (!list)
-			return;
-		q->resources = list;
-		q->room = 2 * q->room + 16;
-	}
-	snprintf(list[q->n_resources].key, RG_IDENTITY_MAX, "%s", key);
-	list[q->n_resources++].candidate = q->n_candidates;
+	snprintf(r.key, sizeof(r.key), "%s", key);
+	clu_buf_append(&q->resources, &r, sizeof(r));
 }
 
 static bool add_identity(void *search, const char *identity, enum rg_sharing sharing)
@@ -68,15 +59,15 @@ static void describe(const struct clu_node *parent, unsigned depth, struct clu_b
 /* A service without an exclusive resource goes by the types and names of all that it has. */
 static void add_candidate(struct search *q, const struct rg_policy *p, bool added)
 {
-	unsigned before = q->n_resources;
+	size_t before = q->resources.len;
 	struct clu_buf all = CLU_BUF_INIT;
 
 	(void)rg_identities(p, q->all_names, add_identity, q);
-	if (q->n_resources == before)
+	if (q->resources.len == before)
 		describe(p->xml, 0, &all);
 	if (all.len)
 		add_key(q, clu_buf_text(&all));
-	q->nomem = q->nomem || all.error;
+	q->nomem = q->nomem || all.error || q->resources.error;
 	clu_buf_free(&all);
 	q->candidates[q->n_candidates++] = (struct candidate){ p, added, 0 };
 }
@@ -100,12 +91,13 @@ static void set_partner(struct candidate *c, unsigned other)
 
 static void find_partners(struct search *q)
 {
-	const struct resource *list = q->resources;
+	struct resource *list = (void *)q->resources.data;
+	size_t n = q->resources.len / sizeof(*list);
 
-	if (q->n_resources)
-		qsort(q->resources, q->n_resources, sizeof(*list), compare_keys);
-	for (unsigned i = 0; i < q->n_resources; i++)
-		for (unsigned k = i + 1; k < q->n_resources && !strcmp(list[i].key, list[k].key); k++) {
+	if (n)
+		qsort(list, n, sizeof(*list), compare_keys);
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = i + 1; k < n && !strcmp(list[i].key, list[k].key); k++) {
 			struct candidate *a = &q->candidates[list[i].candidate], *b = &q->candidates[list[k].candidate];
 
 			if (a->added == b->added)
@@ -137,7 +129,7 @@ int rg_renames(const struct rg_rm *old, const struct rg_rm *now, bool all_names,
 		if (other && other->partner != SEVERAL && is_single_service(c->policy) && is_single_service(other->policy))
 			fn(ctx, c->policy, other->policy);
 	}
-	free(q.resources);
+	clu_buf_free(&q.resources);
 	free(q.candidates);
 	return q.nomem ? -ENOMEM : 0;
 }

@@ -215,9 +215,8 @@ static void read_amounts(struct rg_rm *rm, const struct clu_node *x, const char 
 static void read_capacities(struct rg_rm *rm, struct clu_buf *findings)
 {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
-	unsigned n = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES);
 
-	rm->n_capacities = n < CLU_MAX_NODES ? n : CLU_MAX_NODES;
+	rm->n_capacities = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES);
 	for (unsigned i = 0; i < rm->n_capacities; i++) {
 		rm->capacities[i].nodeid = nodes[i].nodeid;
 		read_amounts(rm, nodes[i].xml, "capacity", &rm->capacities[i].amounts, findings);
@@ -399,22 +398,16 @@ struct rg_rm *rg_rm_free(struct rg_rm *rm)
 	return NULL;
 }
 
+static int name_order(const void *name, const void *policy)
+{
+	return strcmp(name, (*(const struct rg_policy *const *)policy)->name);
+}
+
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name)
 {
-	unsigned from = 0, to = rm ? rm->n_policies : 0;
+	const struct rg_policy **found = rm ? bsearch(name, rm->by_name, rm->n_policies, sizeof(*found), name_order) : NULL;
 
-	while (from < to) {
-		unsigned middle = from + (to - from) / 2;
-		int order = strcmp(name, rm->by_name[middle]->name);
-
-		if (!order)
-			return rm->by_name[middle];
-		if (order < 0)
-			to = middle;
-		else
-			from = middle + 1;
-	}
-	return NULL;
+	return found ? *found : NULL;
 }
 
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name)

@@ -39,13 +39,6 @@ void rg_roles_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node 
 	rm->replicated = rm->replicated || p->mode;
 }
 
-static const struct clu_node *outer_resource(const struct clu_node *service) /* NULL: it has none, or several */
-{
-	const struct clu_node *outer = clu_node_child(service, NULL);
-
-	return outer && !clu_node_next(outer, NULL) ? outer : NULL;
-}
-
 void rg_role_name(const char *service, enum rg_role role, char ret[RG_NAME_MAX])
 {
 	const char *colon = strchr(service, ':');
@@ -56,9 +49,10 @@ void rg_role_name(const char *service, enum rg_role role, char ret[RG_NAME_MAX])
 /* NULL: nothing is in the way. */
 static const char *obstacle(const struct rg_policy *p)
 {
+	const struct clu_node *outer = clu_node_child(p->xml, NULL);
 	char name[RG_NAME_MAX];
 
-	if (!outer_resource(p->xml))
+	if (!outer || clu_node_next(outer, NULL))
 		return "it needs exactly one outer resource; nest the others in that one";
 	if (p->instances)
 		return "it also has instances=; remove that";

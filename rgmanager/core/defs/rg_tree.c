@@ -63,10 +63,14 @@ static void no_agent(struct build *b, const struct clu_node *x, const char *type
 		essential ? "; the service cannot run on it" : "; the service cannot run on it, unless no member has that agent");
 }
 
-static struct rg_inst *inst_free(struct rg_inst *i)
+struct rg_inst *rg_tree_free(struct rg_inst *i)
 {
 	if (!i)
 		return NULL;
+	for (struct rg_inst *c = i->child, *next; c; c = next) {
+		next = c->next;
+		rg_tree_free(c);
+	}
 	for (unsigned k = 0; i->values && k < i->meta->n_params; k++)
 		free(i->values[k].value);
 	/* The agent's own actions come first, and their names belong to its metadata. */
@@ -89,17 +93,6 @@ void rg_tree_set_origin(struct rg_inst *root, struct clu_conf *conf, const char 
 	clu_conf_unref(root->conf);
 	root->conf = clu_conf_ref(conf);
 	snprintf(root->service, sizeof(root->service), "%s", service);
-}
-
-struct rg_inst *rg_tree_free(struct rg_inst *root)
-{
-	while (root && root->child) {
-		struct rg_inst *c = root->child;
-
-		root->child = c->next;
-		rg_tree_free(c);
-	}
-	return inst_free(root);
 }
 
 struct rg_inst *rg_inst_walk(struct rg_inst *root, struct rg_inst *i)
@@ -191,13 +184,25 @@ static const char *inherited(const struct rg_inst *parent, const char *expr)
 	return NULL;
 }
 
+/* Passes the result of an allocation on, and notes its failure. */
+static void *allocated(struct build *b, void *memory)
+{
+	b->nomem = b->nomem || !memory;
+	return memory;
+}
+
+static char *copy(struct build *b, const char *text)
+{
+	return text ? allocated(b, strdup(text)) : NULL;
+}
+
 static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_node *def)
 {
 	const struct rg_meta *m = i->meta;
 
-	i->values = calloc(m->n_params ? m->n_params : 1, sizeof(*i->values));
+	i->values = allocated(b, calloc(m->n_params ? m->n_params : 1, sizeof(*i->values)));
 	if (!i->values)
-		goto nomem;
+		return false;
 	for (unsigned k = 0; k < m->n_params; k++) {
 		struct rg_value *v = &i->values[k];
 		const char *text = clu_node_attr(def, m->params[k].name);
@@ -207,7 +212,8 @@ static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_nod
 			rg_lvs_config(def, &parts);
 		if (parts.error) {
 			clu_buf_free(&parts);
-			goto nomem;
+			b->nomem = true;
+			return false;
 		}
 		if (parts.len)
 			text = parts.data;
@@ -217,19 +223,13 @@ static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_nod
 		if (!text && m->params[k].inherit)
 			text = inherited(i->parent, m->params[k].inherit);
 		v->name = m->params[k].name;
-		if (text)
-			v->value = parts.len ? parts.data : strdup(text);
-		if (text && !v->value)
-			goto nomem;
+		v->value = parts.len ? parts.data : copy(b, text);
 		if (!text && (m->params[k].required || m->params[k].primary)) {
 			left_out(b, def, "attribute \"", m->params[k].name, "\" is missing; the resource is left out");
 			return false;
 		}
 	}
-	return true;
-nomem:
-	b->nomem = true;
-	return false;
+	return !b->nomem;
 }
 
 /* An administrator writes "status" for a check, whatever the agent calls it. */
@@ -245,9 +245,9 @@ static bool copy_actions(struct build *b, struct rg_inst *i, const struct clu_no
 
 	for (const struct clu_node *a = clu_node_child(def, "action"); a; a = clu_node_next(a, "action"))
 		extra++;
-	i->actions = calloc(m->n_actions + extra ? m->n_actions + extra : 1, sizeof(*i->actions));
+	i->actions = allocated(b, calloc(m->n_actions + extra ? m->n_actions + extra : 1, sizeof(*i->actions)));
 	if (!i->actions)
-		goto nomem;
+		return false;
 	for (; i->n_actions < m->n_actions; i->n_actions++)
 		i->actions[i->n_actions] = m->actions[i->n_actions];
 	for (const struct clu_node *a = clu_node_child(def, "action"); a; a = clu_node_next(a, "action")) {
@@ -271,17 +271,14 @@ static bool copy_actions(struct build *b, struct rg_inst *i, const struct clu_no
 		}
 		if (found || !name || !depth || all || !timeout || !interval)
 			continue;
-		i->actions[i->n_actions].name = strdup(name);
+		i->actions[i->n_actions].name = copy(b, name);
 		if (!i->actions[i->n_actions].name)
-			goto nomem;
+			return false;
 		i->actions[i->n_actions].depth = rg_meta_seconds(depth);
 		i->actions[i->n_actions].timeout_s = rg_meta_seconds(timeout);
 		i->actions[i->n_actions++].interval_s = rg_meta_seconds(interval);
 	}
 	return true;
-nomem:
-	b->nomem = true;
-	return false;
 }
 
 static void find_checks(struct rg_inst *i)
@@ -364,8 +361,7 @@ static bool name_it(struct build *b, struct rg_inst *i)
 
 	if (!first)
 		first = "";
-	i->key = malloc(strlen(i->meta->type) + strlen(first) + sizeof(":"));
-	b->nomem = b->nomem || !i->key;
+	i->key = allocated(b, malloc(strlen(i->meta->type) + strlen(first) + sizeof(":")));
 	if (i->key) {
 		(void)stpcpy(stpcpy(stpcpy(i->key, i->meta->type), ":"), first);
 		i->key_hash = rg_hash(RG_HASH_START, i->key);
@@ -373,23 +369,12 @@ static bool name_it(struct build *b, struct rg_inst *i)
 	return !b->nomem;
 }
 
-static char *copy(struct build *b, const char *text)
-{
-	char *own = text ? strdup(text) : NULL;
-
-	b->nomem = b->nomem || (text && !own);
-	return own;
-}
-
 static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *x, const struct clu_node *def)
 {
 	const struct clu_res res = clu_res_of(def, rg_defs_defaults(b->defs));
-	const struct rg_inst *root = i;
 	char identity[RG_IDENTITY_MAX];
 	const char *on_failure;
 
-	while (root->parent)
-		root = root->parent;
 	if (rg_v7_identity(b->policy, x, identity))
 		i->v7_identity = copy(b, identity);
 	if (b->policy->role != RG_ROLE_COPY && clu_res_identity(&res, identity))
@@ -397,7 +382,7 @@ static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *
 	if (!strcmp(i->meta->type, CLU_RES_OCF))
 		i->ocf_name = copy(b, clu_node_attr(def, CLU_RES_OCF_NAME));
 	on_failure = clu_node_attr(x, "__on_failure") ? clu_node_attr(x, "__on_failure") : clu_node_attr(def, "__on_failure");
-	i->failure_fences = on_failure ? !strcmp(on_failure, "fence") : root != i && root->failure_fences;
+	i->failure_fences = on_failure ? !strcmp(on_failure, "fence") : b->root && b->root->failure_fences;
 	i->instances = b->policy->role ? 0 : b->policy->instances;
 	i->identity = i->res_id && rg_needs_entry(&res) ? i->res_id : i->v7_identity;
 	i->type = res.type;
@@ -405,10 +390,9 @@ static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *
 	i->read_only = clu_res_is_read_only(&res);
 	i->device = clu_res_device(&res) ? field_of(i, CLU_RES_SUBJECT) : NULL;
 	i->address = clu_res_address(&res) ? field_of(i, CLU_RES_SUBJECT) : NULL;
-	i->place = malloc(sizeof(*i->place));
+	i->place = allocated(b, malloc(sizeof(*i->place)));
 	if (i->place)
 		*i->place = (struct clu_res_place){ res, x, i->parent ? i->parent->place : NULL, .user = i };
-	b->nomem = b->nomem || !i->place;
 	return !b->nomem;
 }
 
@@ -518,24 +502,22 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	}
 	if (collides(b, m, def))
 		return NULL;
-	i = calloc(1, sizeof(*i));
-	if (!i) {
-		b->nomem = true;
+	i = allocated(b, calloc(1, sizeof(*i)));
+	if (!i)
 		return NULL;
-	}
 	i->meta = m;
 	i->parent = parent;
 	i->is_inline = !ref;
 	read_place_attrs(i, x);
 	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i) || !identify(b, i, x, def))
-		return inst_free(i);
+		return rg_tree_free(i);
 	find_checks(i);
 	i->mountpoint = own_mountpoint(i);
 	i->shares_device = is_fs_device(m, "device") && rg_defs_has_other(b->defs, def, "device");
 	if (too_many(b, i, x)) {
 		left_out(b, x, "max references exceeded for resource \"", i->key, "\"; it is left out here");
 		plain(b, "Warning: Max references exceeded for resource", m->params[0].name, m->type, "");
-		return inst_free(i);
+		return rg_tree_free(i);
 	}
 	return i;
 }
@@ -626,8 +608,8 @@ static struct rg_inst *take_role(struct build *b, struct rg_inst *root)
 	outer->independent = RG_DEPENDENT;
 	if (outer->role == RG_ROLE_PRIMARY)
 		return root;
-	outer->parent = NULL;
-	inst_free(root);
+	outer->parent = root->child = NULL;
+	rg_tree_free(root);
 	return outer;
 }
 

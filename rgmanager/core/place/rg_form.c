@@ -3,9 +3,6 @@
  * A service with instances= has two forms. It is a single service until rg_version_due() expands it, and one service for
  * each node from then on. An update that adds or removes the attribute changes the form too.
  */
-#include <stdio.h>
-#include <string.h>
-
 #include "clu_instances.h"
 #include "rg_rules_priv.h"
 
@@ -34,13 +31,10 @@ static const struct rg_svc *needed_single(const struct rg_cluster *c, const stru
 	if (rg_has_instances(c) || !c->rm->instanced || !s->policy)
 		return NULL;
 	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next) {
-		char name[2 * RG_NAME_MAX];
-		const struct rg_svc *needed;
+		const struct rg_policy *p = rg_rm_related(c->rm, ref->name);
+		const struct rg_svc *needed = p && p->instances ? rg_svc_find(c, p->name) : NULL;
 
-		snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
-		needed = rg_svc_find(c, name);
-		if (needed && needed->policy && needed->policy->instances &&
-			(needed->state != RG_STARTED || needed->owner != except))
+		if (needed && (needed->state != RG_STARTED || needed->owner != except))
 			return needed;
 	}
 	return NULL;

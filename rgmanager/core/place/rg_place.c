@@ -218,39 +218,33 @@ uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 
 unsigned rg_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *ret)
 {
-	const struct rg_policy *p = rg_rm_policy(c->rm, s->name);
 	unsigned n = rg_fill_places(c, s, ret);
 
-	if (p)
-		(void)rg_place(c->rm, p, ret, n);
+	if (s->policy)
+		(void)rg_place(c->rm, s->policy, ret, n);
 	return n;
 }
 
 enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why)
 {
-	const struct rg_policy *p = s->policy;
+	const struct rg_node *node = rg_node_find(c, nodeid);
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = rg_fill_places(c, s, places);
+	unsigned n = rg_places(c, s, places);
 	uint32_t online[RG_MAX_NODES];
 	unsigned n_online = 0;
 
 	*why = RG_NOT_MEMBER;
-	if (!p)
+	if (!s->policy || !node)
 		return RG_ILLEGAL;
-	rg_place(c->rm, p, places, n);
 	/* A node without the instance that the service needs is no better place than this one. */
 	for (unsigned i = 0; i < n; i++)
 		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid) &&
 			((places[i].why != RG_NO_INSTANCE && places[i].why != RG_NOT_IN_SYNC && places[i].why != RG_WOULD_FAIL) ||
 				places[i].nodeid == nodeid))
 			online[n_online++] = c->nodes[i].nodeid;
-	for (unsigned i = 0; i < n; i++)
-		if (places[i].nodeid == nodeid) {
-			*why = places[i].why;
-			return rg_domain_rate(c->rm, p, online, n_online, nodeid,
-				s->state == RG_STARTED || s->state == RG_STARTING ? s->owner : 0);
-		}
-	return RG_ILLEGAL;
+	*why = places[node - c->nodes].why;
+	return rg_domain_rate(c->rm, s->policy, online, n_online, nodeid,
+		s->state == RG_STARTED || s->state == RG_STARTING ? s->owner : 0);
 }
 
 /* What placement only prefers yields to a node that an operator names, and to a restart in place. */

@@ -3,8 +3,6 @@
  * exclusive="N" is a rank, and 1 is the best. An exclusive service that finds no empty node takes the node of an exclusive
  * service with a higher number. The displaced service waits, stopped, for the next empty node.
  */
-#include <string.h>
-
 #include "rg_rules_priv.h"
 
 static unsigned rank_of(const struct rg_svc *s)
@@ -16,9 +14,8 @@ static unsigned rank_of(const struct rg_svc *s)
 static bool is_needed(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < c->rm->n_policies; i++)
-		for (const struct rg_ref *ref = c->rm->policies[i].depend.first; ref; ref = ref->next)
-			if (!strcmp(ref->name, s->name))
-				return true;
+		if (rg_names(&c->rm->policies[i].depend, s))
+			return true;
 	return false;
 }
 
@@ -59,13 +56,11 @@ const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg
 {
 	for (unsigned i = 0; rank_of(s) && i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
-		uint32_t wanted;
 
 		if (!rg_guest_unchecked_on(o) || (o->state != RG_STOPPED && o->state != RG_RECOVERING) || !rank_of(o) ||
 			rank_of(o) >= rank_of(s))
 			continue;
-		wanted = rg_choose(c, o, NULL, NULL);
-		if (wanted == nodeid)
+		if (rg_choose(c, o, NULL, NULL) == nodeid)
 			return o;
 	}
 	return NULL;

@@ -7,12 +7,11 @@
 /* A node that fits: the rule that puts it before or behind the owner, else how busy it is. */
 static void say_fits(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret)
 {
-	const struct rg_policy *p = rg_rm_policy(c->rm, s->name);
 	const struct rg_obstacle *o = rg_obstacle_at(s, q->nodeid, RG_TRACKED);
 
 	clu_buf_printf(ret, "could run it%s%s; ", o ? ", but " : "", o ? o->why : "");
-	if (!s->owner || (!rg_better_explain(c->rm, p, s->owner, q->nodeid, ret) &&
-				 !rg_better_explain(c->rm, p, q->nodeid, s->owner, ret)))
+	if (!s->owner || (!rg_better_explain(c->rm, s->policy, s->owner, q->nodeid, ret) &&
+				 !rg_better_explain(c->rm, s->policy, q->nodeid, s->owner, ret)))
 		clu_buf_printf(ret, "%u other services run there", q->active);
 	if (q->displaced)
 		clu_buf_printf(ret, "; %s would give way (%s=)", q->displaced, q->for_room ? "demand" : "apart");

@@ -228,11 +228,6 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	return rg->error;
 }
 
-static uint64_t rg_deadline(const void *core)
-{
-	return rg_duties_deadline(core);
-}
-
 /*
  * Services may be active where no rgmanager looks after them (any more): left running, not stopped, or on a node that was
  * lost. Whoever does not know would start them elsewhere.
@@ -289,7 +284,7 @@ const struct clu_core_ops rg_ops = {
 	.proto_min = RG_PROTO_MIN,
 	.proto_max = RG_PROTO_MAX,
 	.step = rg_step,
-	.deadline = rg_deadline,
+	.deadline = rg_duties_deadline,
 	.snapshot = rg_snapshot,
 	.weight = rg_weight,
 	.services = rg_services,

@@ -122,7 +122,7 @@ void rg_duties_act(struct rg *rg)
 		d->act(rg);
 }
 
-uint64_t rg_duties_deadline(const struct rg *rg)
+uint64_t rg_duties_deadline(const void *rg)
 {
 	uint64_t earliest = CLU_NEVER;
 

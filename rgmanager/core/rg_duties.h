@@ -8,7 +8,7 @@
 struct rg;
 
 void rg_duties_act(struct rg *rg); /* at the end of every step */
-uint64_t rg_duties_deadline(const struct rg *rg); /* the earliest of all duties, or CLU_NEVER */
+uint64_t rg_duties_deadline(const void *rg); /* the earliest of all duties, or CLU_NEVER */
 void rg_duties_reset(struct rg *rg); /* a snapshot has replaced the state, so the group has none of this node's reports */
 
 #endif

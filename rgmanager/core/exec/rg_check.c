@@ -4,8 +4,6 @@
  * due; and what follows a failure: `recover` of the agent, a restart of an
  * independent part in place, or word to all that the service failed.
  */
-#include <stdio.h>
-
 #include "rg_exec_priv.h"
 
 static uint64_t check_due(const struct rg_inst *i, unsigned k)
@@ -70,11 +68,9 @@ bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, bool restart)
 {
 	struct rg_op *op = &s->local->op;
-	char why[RG_WHY_MAX];
 
-	snprintf(why, sizeof(why), "%s", op->why);
-	clu_out_note(rg->out, CLU_WARNING, "rg.part", part->key, "", restart ? "restarted" : "switched off", why, "service=%s",
-		s->name);
+	clu_out_note(rg->out, CLU_WARNING, "rg.part", part->key, "", restart ? "restarted" : "switched off", op->why,
+		"service=%s", s->name);
 	rg_op_begin(rg, s, RG_OP_SUBTREE, s->txn);
 	rg_plan_stop(&op->plan, part);
 	op->n_down = op->plan.n;

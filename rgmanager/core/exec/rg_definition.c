@@ -69,8 +69,7 @@ static void record_with_header(struct rg *rg, const struct rg_inst *tree, const 
 	clu_out_device(rg->out, RG_DEVICE_DOCUMENT, 0, text.data, text.len);
 	send_name(rg, RG_DEVICE_DEFINED, tree->service);
 	clu_buf_free(&text);
-	clu_conf_unref(rg->recorded_conf);
-	rg->recorded_conf = NULL;
+	rg->recorded_conf = clu_conf_unref(rg->recorded_conf);
 	rg_definition_prepare(rg);
 }
 

@@ -86,7 +86,6 @@ void rg_local_ended(struct rg *rg, struct rg_svc *s);
 
 /* rg_op.c */
 struct rg_call {
-	const char *target; /* of a migration */
 	const struct rg_ids *standbys; /* see rg_copy_env() */
 	uint32_t deadline_ms, grace_ms; /* 0: the usual ones */
 };

@@ -52,9 +52,7 @@ void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s)
 			continue;
 		if (has_trusted_probe(i))
 			rg_plan_add(&op->plan, i, RG_STEP_CHECK, rg_check_action(i));
-		rg_plan_add(&op->plan, i, RG_STEP_STOP, NULL);
-		if (!op->plan.error)
-			op->plan.steps[op->plan.n - 1] = stops.steps[k];
+		rg_plan_add(&op->plan, i, RG_STEP_STOP, "stop");
 	}
 	rg_plan_free(&stops);
 }

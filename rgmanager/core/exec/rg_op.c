@@ -12,25 +12,18 @@
 
 static void op_end(struct rg *rg, struct rg_svc *s);
 
-/* An operator may have moved what was started here, so a look is a probe on the owner too. */
-static struct rg_meta_action action_of(const struct rg_svc *s, const struct rg_step *st)
-{
-	struct rg_meta_action a = st->inst->actions[st->action];
-
-	if (s->local->op.kind != RG_OP_CHECK)
-		a.interval_s = 0;
-	return a;
-}
-
 uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const struct rg_call *call)
 {
 	const struct rg_inst *i = st->inst;
-	const struct rg_meta_action action = action_of(s, st), *a = &action;
+	struct rg_meta_action action = i->actions[st->action], *a = &action;
 	const char *argv[RG_AGENT_ARGV];
 	struct clu_run run = { .argv = argv, .name = i->key, .grace_ms = call->grace_ms };
 	struct clu_buf cgroup = CLU_BUF_INIT;
 	struct rg_agent_env env;
 
+	/* An operator may have moved what was started here, so a look is a probe on the owner too. */
+	if (s->local->op.kind != RG_OP_CHECK)
+		action.interval_s = 0;
 	if (rg_agent_env_fill(&env, rg->conf, i, a, rg_other_users(rg, i)) == 0 && i->role)
 		rg_copy_env(rg, s, i, call->standbys, &env);
 	else if (env.list)
@@ -42,7 +35,7 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 		rg->error = -ENOMEM;
 		return 0;
 	}
-	rg_agent_argv(i, a, call->target, argv);
+	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? s->local->op.target : NULL, argv);
 	run.id = rg->next_child++;
 	run.env = rg_agent_env_list(&env);
 	run.deadline_ms = call->deadline_ms ? call->deadline_ms : rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
@@ -55,15 +48,6 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 	return run.id;
 }
 
-static void run_step(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
-{
-	struct rg_op *op = &s->local->op;
-
-	op->child = rg_agent_run(rg, s, st, &(struct rg_call){ .target = st->kind == RG_STEP_MIGRATE ? op->target : NULL });
-	op->ran_ms = rg->now_ms;
-	st->inst->suspected = false;
-}
-
 static void wait_for_turn(struct rg *rg, struct rg_op *op)
 {
 	op->waits = rg->waits = true;
@@ -72,11 +56,14 @@ static void wait_for_turn(struct rg *rg, struct rg_op *op)
 void rg_op_turn(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_op *op = &s->local->op;
+	const struct rg_step *st = &op->plan.steps[op->at];
 
 	op->waits = false;
-	switch (rg_guard_step(rg, s, &op->plan.steps[op->at])) {
+	switch (rg_guard_step(rg, s, st)) {
 	case RG_STEP_RUNS:
-		run_step(rg, s, &op->plan.steps[op->at]);
+		op->child = rg_agent_run(rg, s, st, &(struct rg_call){ 0 });
+		op->ran_ms = rg->now_ms;
+		st->inst->suspected = false;
 		return;
 	case RG_STEP_WAITS:
 		wait_for_turn(rg, op);
@@ -124,17 +111,12 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->never_started = false;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
-	if (unsafe) {
-		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "%s", clu_buf_text(&why));
-		clu_buf_free(&why);
-		return;
-	}
 	if (!l->active) {
-		const char *cause = *l->lack ? l->lack : clu_buf_text(&l->fault);
-
+		if (!unsafe)
+			clu_buf_str(&why, *l->lack ? l->lack : clu_buf_text(&l->fault));
 		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "%s", *cause ? cause : "it is not in this node's configuration");
+		snprintf(l->op.why, sizeof(l->op.why), "%s", why.len ? why.data : "it is not in this node's configuration");
+		clu_buf_free(&why);
 		return;
 	}
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {

@@ -11,8 +11,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	bool home = s->home && s->home == s->owner && s->req_verb == RG_V_RELOCATE;
 	char why[RG_WHY_MAX];
 
-	snprintf(why, sizeof(why), "%s", *m->why ? m->why : "all its resources are started");
-	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", why);
+	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", *m->why ? m->why : "all its resources are started");
 	rg_route_clear(s);
 	s->ran_complete = s->ran_complete || m->complete;
 	s->local->retry = (struct rg_retry){ 0 };
@@ -77,18 +76,14 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	const struct rg_policy *p = s->policy;
 	enum rg_recovery policy = p ? p->recovery : RG_RESTART;
 	uint32_t owner = s->owner;
-	char why[RG_WHY_MAX];
 	enum rg_want want = RG_W_RESTART;
 
-	if (policy == RG_MANUAL)
-		policy = RG_DISABLE;
-	if (policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->restarts_exceeded))
+	if (policy == RG_MANUAL || policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->restarts_exceeded))
 		want = RG_W_DISABLED;
 	else if (policy == RG_RELOCATE || m->restarts_exceeded)
 		want = RG_W_RELOCATE;
-	snprintf(why, sizeof(why), "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
 	rg_route_begin(s, want);
-	rg_svc_apply(rg, s, RG_E_CHECK_FAILED, owner, "%s", why);
+	rg_svc_apply(rg, s, RG_E_CHECK_FAILED, owner, "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
 	rg_pause_count(rg, s);
 	if (want == RG_W_RESTART)
 		rg_route_aim(s, owner);
@@ -105,9 +100,8 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 	const struct rg_node *n = rg_node_find(&rg->cluster, to);
 	char why[RG_WHY_MAX];
 
-	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
 	rg_ledger_apply(s, s->owner, RG_L_ELSEWHERE);
-	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
+	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "migrated from %s", rg_node_name(rg, s->owner));
 	rg_route_migrate(s, 0);
 	rg_route_set_home(s, 0);
 	if (*m->why)
@@ -121,8 +115,6 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 
 static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
-	enum rg_verb verb = s->req_verb;
-
 	/* Said before its owner heard that it is frozen: unfrozen, it is checked and compared again. */
 	if (s->flags & RG_FLAG_FROZEN && (m->code == RG_O_CHECK_FAILED || m->code == RG_O_CONF_RESTART)) {
 		rg->stats.ignored++;
@@ -137,7 +129,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		break;
 	case RG_O_WHOLE:
 		s->flags &= ~RG_FLAG_PARTIAL;
-		if (verb == RG_V_CONVALESCE)
+		if (s->req_verb == RG_V_CONVALESCE)
 			rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_O_REFUSED:

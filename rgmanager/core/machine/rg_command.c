@@ -88,7 +88,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		done(rg, from, m, code, 0, why);
 		return;
 	}
-	if (s->state != RG_STOPPED && s->state != RG_DISABLED && s->state != RG_RECOVERING) {
+	if (rg_state_active(s->state)) {
 		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
@@ -540,25 +540,22 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
 	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
 	struct rg_targets targets;
-	const char *why = "";
-	int code;
 
 	if (verb == RG_V_LOCK || verb == RG_V_UNLOCK) {
 		rg->cluster.locked = verb == RG_V_LOCK;
 		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->cluster.locked ? "locked" : "unlocked",
 			"asked for by an operator", NULL);
 		done(rg, from, m, RG_ESUCCESS, 0, "");
-		return;
-	}
-	if (verb == RG_V_DRAIN || verb == RG_V_UNDRAIN) {
-		code = rg_apply_drain(rg, m->nodeid, verb == RG_V_DRAIN, &why);
-		done(rg, from, m, code, 0, why);
-		return;
-	}
-	if (verb == RG_V_DROP_STANDBYS)
+	} else if (verb == RG_V_DRAIN || verb == RG_V_UNDRAIN) {
+		if (rg_apply_drain(rg, m->nodeid, verb == RG_V_DRAIN))
+			done(rg, from, m, RG_ESUCCESS, 0, "");
+		else
+			done(rg, from, m, RG_ENODE, 0, "cluster.conf has no such node");
+	} else if (verb == RG_V_DROP_STANDBYS) {
 		rg_apply_drop(rg, from, m);
-	else if (rg_resolve(&rg->cluster, m->svc, verb, m->nodeid, &targets))
+	} else if (rg_resolve(&rg->cluster, m->svc, verb, m->nodeid, &targets)) {
 		op_targets(rg, &targets, verb, from, m);
-	else
+	} else {
 		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
+	}
 }

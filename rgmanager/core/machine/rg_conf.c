@@ -28,14 +28,9 @@ static void remove_service(struct rg *rg, struct rg_svc *s)
 /* Removed services whose last operation has ended go from the list; those of the document are put in its order. */
 static void renew_list(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (rg_svc_is_over(s) && rg_local_is_idle(s->local))
-			rg_svc_drop(rg, s);
-		else
-			i++;
-	}
+	for (unsigned i = rg->cluster.n_svcs; i--;)
+		if (rg_svc_is_over(rg->cluster.svcs[i]) && rg_local_is_idle(rg->cluster.svcs[i]->local))
+			rg_svc_drop(rg, rg->cluster.svcs[i]);
 	for (unsigned want = 0, k = 0; want < rg->cluster.rm->n_policies; want++)
 		k += rg_svc_reorder(rg, rg->cluster.rm->policies[want].name, k);
 }
@@ -138,13 +133,12 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	r = read_document(rg, data, len, &conf, &findings);
 	if (r == 0)
 		r = rg_rm_read(conf, &rm, &findings);
-	if (r == 0 && rg_rm_upgrade(rm, rg->cluster.required_version, &findings) < 0) {
-		rg_rm_free(rm);
-		r = -ENOMEM;
-	}
+	if (r == 0)
+		r = rg_rm_upgrade(rm, rg->cluster.required_version, &findings);
 	clu_conf_unref(conf);
 	rg_note_findings(rg, "cluster.conf", &findings);
 	if (r < 0) {
+		rg_rm_free(rm);
 		rg->error = r == -ENOMEM ? r : rg->error;
 		return;
 	}

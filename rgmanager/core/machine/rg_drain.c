@@ -8,16 +8,14 @@
 
 #include "rg_machine_priv.h"
 
-int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
+bool rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain)
 {
 	struct rg_node *n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
 
-	if (!n) {
-		*why = "cluster.conf has no such node";
-		return RG_ENODE;
-	}
+	if (!n)
+		return false;
 	if (n->drained == drain)
-		return RG_ESUCCESS;
+		return true;
 	n->drained = drain;
 	rg->cluster.drains++;
 	rg_note_node(rg, CLU_NOTICE, "rg.drained", nodeid, drain ? "" : "drained", drain ? "drained" : "",
@@ -29,7 +27,7 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 		rg_arm_all(rg);
 		rg_failback(rg, nodeid);
 	}
-	return RG_ESUCCESS;
+	return true;
 }
 
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)

@@ -266,35 +266,20 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	char text[RG_WHY_MAX];
 
 	snprintf(text, sizeof(text), "%s", s->why);
-	switch (s->want) {
-	case RG_W_STOPPED:
+	if (s->want == RG_W_STOPPED) {
 		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
-		break;
-	case RG_W_DISABLED:
+	} else if (s->want == RG_W_DISABLED) {
 		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", text);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
-		break;
-	case RG_W_FRESH:
-	case RG_W_REMOVE:
+	} else if (s->want == RG_W_FRESH || s->want == RG_W_REMOVE) {
 		rg_svc_fresh(rg, s, text);
-		break;
-	case RG_W_LATER:
+	} else if (s->state == RG_RECOVERABLE && s->want != RG_W_LATER) {
+		rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
+		rg_pause_begin(s);
+	} else {
 		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 		rg_svc_arm(s, true);
-		break;
-	case RG_W_RESTART:
-	case RG_W_RELOCATE:
-	case RG_W_RECOVER:
-	case RG_NWANTS:
-		if (s->state == RG_RECOVERABLE) {
-			rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
-			rg_pause_begin(s);
-		} else {
-			rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
-			rg_svc_arm(s, true);
-		}
-		break;
 	}
 }
 

@@ -49,7 +49,7 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s); /* true: it is, or was 
 int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot);
 
 /* rg_drain.c */
-int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why); /* enum rg_code */
+bool rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain); /* false: cluster.conf has no such node */
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m); /* what a member's disk says */
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s); /* away from its drained node; true when that was begun */
 

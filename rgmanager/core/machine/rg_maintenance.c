@@ -46,7 +46,7 @@ static void know_all_nodes(struct rg *rg)
 	struct clu_conf_node nodes[RG_MAX_NODES];
 	unsigned n = clu_conf_nodes(rg->cluster.rm->conf, nodes, RG_MAX_NODES);
 
-	for (unsigned i = 0; i < n && i < RG_MAX_NODES; i++)
+	for (unsigned i = 0; i < n; i++)
 		(void)rg_node_get(rg, nodes[i].nodeid);
 }
 
@@ -85,7 +85,6 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 
 	if (keeper && (keeper != s->owner || s->noted)) {
 		s->noted = false;
-		rg_route_forget_migration(s);
 		s->flags &= ~RG_FLAG_PARTIAL;
 		rg_route_clear(s);
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));

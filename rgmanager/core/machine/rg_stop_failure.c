@@ -44,6 +44,17 @@ static void note(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, const c
 	clu_out_note(rg->out, CLU_WARNING, event, s->name, "", to, why, "node=%s", rg_node_name(rg, nodeid));
 }
 
+static void fence_unless(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why_not, const char *why)
+{
+	if (why_not) {
+		note(rg, s, nodeid, "not fenced", why_not);
+		return;
+	}
+	s->fence_at = nodeid;
+	s->fence_due = rg->recoveries_due = true;
+	note(rg, s, nodeid, "fencing", why);
+}
+
 void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck)
 {
 	const char *why_not;
@@ -56,26 +67,14 @@ void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, boo
 	why_not = why_not_fenced(&rg->cluster, s, nodeid);
 	if (!why_not && !stuck)
 		why_not = "no resource that had started well has failed to stop";
-	if (why_not) {
-		note(rg, s, nodeid, "not fenced", why_not);
-		return;
-	}
-	s->fence_at = nodeid;
-	s->fence_due = rg->recoveries_due = true;
-	note(rg, s, nodeid, "fencing", "its stop has failed, and cluster.conf says on_stop_failure=\"fence\"");
+	fence_unless(rg, s, nodeid, why_not, "its stop has failed, and cluster.conf says on_stop_failure=\"fence\"");
 }
 
 void rg_check_failure_begin(struct rg *rg, struct rg_svc *s)
 {
 	const char *why_not = why_not_fenced(&rg->cluster, s, s->owner);
 
-	if (why_not) {
-		note(rg, s, s->owner, "not fenced", why_not);
-		return;
-	}
-	s->fence_at = s->owner;
-	s->fence_due = true;
-	note(rg, s, s->owner, "fencing", "its check has failed, and cluster.conf says __on_failure=\"fence\"");
+	fence_unless(rg, s, s->owner, why_not, "its check has failed, and cluster.conf says __on_failure=\"fence\"");
 }
 
 /* fenced may have been asked already, so fence_at stays. */

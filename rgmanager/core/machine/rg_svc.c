@@ -223,9 +223,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 		return;
 	}
 	rg_uptime_event(&s->local->uptime, &rg->cluster, s, event);
-	if (owner && owner != old_owner && state != RG_STARTING)
-		s->last_owner = old_owner ? old_owner : s->last_owner;
-	if (!owner && old_owner)
+	if (old_owner && owner != old_owner)
 		s->last_owner = old_owner;
 	if (state == RG_STARTING) {
 		s->restarts = old == RG_RECOVERING ? s->restarts + 1 : 0;
@@ -266,7 +264,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	va_end(ap);
 	rg_survey_invalidate(&rg->cluster);
 	rg_move_note(rg, s, old, old_owner);
-	rg_record_changed(rg, s);
+	rg_uptime_count(&s->local->uptime, rg, s);
+	rg->record.changed_ms = rg->now_ms;
 	rg_event_service(rg, s);
 	if (state == RG_STARTED)
 		rg_move_stages(s, &stages);

@@ -2,6 +2,7 @@
 /* What one node has seen makes all move or start services: a failback window, a verdict or an answer, a link that is back. */
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "rg_machine_priv.h"
 
@@ -40,9 +41,7 @@ bool rg_failed_everywhere(const struct rg_svc *s)
 static void count_attempt(struct rg_retry *r, uint64_t now_ms)
 {
 	r->attempts -= r->attempts != 0;
-	r->pause_ms = r->pause_ms ? 2 * r->pause_ms : RG_RETRY_PAUSE_MS;
-	if (r->pause_ms > MAX_PAUSE_MS)
-		r->pause_ms = MAX_PAUSE_MS;
+	r->pause_ms = r->pause_ms ? MIN(2 * r->pause_ms, MAX_PAUSE_MS) : RG_RETRY_PAUSE_MS;
 	r->not_before_ms = now_ms + r->pause_ms;
 }
 

@@ -176,19 +176,17 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
 		n->quorum = 0;
 		rg_peer(rg, n)->silent = 0;
-		/* It is back: it gets the time to say that it has stopped everything. */
-		if (n->lost)
-			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 		/* It may run services that this side knows nothing of, until it says that it has stopped them. */
 		if (!v->joined[i].fresh) {
 			rg_note_node(rg, CLU_WARNING, "rg.returned", n->nodeid, n->lost ? "lost" : "member", "lost",
 				"it came back from the other side of a split; nothing starts before it has stopped everything, or "
 				"is fenced");
-			if (!n->lost) {
+			if (!n->lost)
 				set_lost(rg, n, CLU_LEFT_NODE);
-				rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
-			}
 		}
+		/* It is back: it gets the time to say that it has stopped everything. */
+		if (n->lost)
+			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	}
 	for (unsigned i = 0; i < v->n_members; i++) {
 		struct rg_node *n = rg_node_get(rg, v->members[i].nodeid);

@@ -205,7 +205,7 @@ void rg_record_pack(const struct rg *rg, const struct rg_svc *s, struct rg_told_
 {
 	Hawser__RgUptime uptime;
 
-	rg_record_uptime(rg, s, &uptime);
+	rg_uptime_save(rg, s, &uptime);
 	clu_pb_add(ret, CLU_PB_FIELD(rg_service_state, uptime), &uptime.base, NULL);
 	for (unsigned i = 0; i < s->local->n_moves && told->n < RG_MAX_TOLD_MOVES; i++) {
 		const struct rg_move *src = &s->local->moves[i];
@@ -253,35 +253,4 @@ void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceSt
 	for (unsigned i = 0; i < n; i++)
 		if (present[i].when_us > o->moves[o->n_moves - 1]->when_us)
 			*append(l) = present[i];
-}
-
-/* ---- times ---- */
-
-static struct rg_moment moment(const struct rg *rg)
-{
-	return (struct rg_moment){ rg->now_ms, rg->wall_us, rg->local_quorate };
-}
-
-void rg_record_count(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_moment at = moment(rg);
-
-	rg_uptime_count(&s->local->uptime, &rg->cluster, s, &at);
-}
-
-void rg_record_changed(struct rg *rg, struct rg_svc *s)
-{
-	rg_record_count(rg, s);
-	rg->record.changed_ms = rg->now_ms;
-}
-
-void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret)
-{
-	struct rg_uptime u = s->local->uptime;
-	struct rg_moment at = moment(rg);
-
-	rg_uptime_count(&u, &rg->cluster, s, &at);
-	rg_uptime_save(&u, ret);
-	ret->ran_on = s->local->uptime.ran_on.id;
-	ret->n_ran_on = s->local->uptime.ran_on.n;
 }

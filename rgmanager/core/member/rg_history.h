@@ -53,8 +53,4 @@ void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState
 /* Moves that were saved age_ms ago go before the later ones of the present list. */
 void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms);
 
-void rg_record_count(struct rg *rg, struct rg_svc *s);
-void rg_record_changed(struct rg *rg, struct rg_svc *s); /* after a transition */
-void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret); /* up to this moment */
-
 #endif

@@ -59,8 +59,9 @@ void rg_send_with(struct rg *rg, Hawser__RgMessage *m, struct clu_buf *lists)
 	clu_buf_free(lists);
 }
 
-void rg_reply_with(struct rg *rg, uint64_t client, const Hawser__RgAnswer *a, struct clu_buf *lists)
+void rg_reply_with(struct rg *rg, uint64_t client, Hawser__RgAnswer *a, struct clu_buf *lists)
 {
+	a->done = true;
 	clu_pb_pack(lists, &a->base);
 	clu_out_reply(rg->out, client, lists->error, lists->data, lists->error ? 0 : lists->len);
 	clu_buf_free(lists);

@@ -180,7 +180,7 @@ Hawser__RgMessage rg_message(enum rg_msg_kind kind, const struct rg_svc *s); /* 
 void rg_send(struct rg *rg, Hawser__RgMessage *m);
 /* lists: more fields, packed (clu_pb.h). It is freed. */
 void rg_send_with(struct rg *rg, Hawser__RgMessage *m, struct clu_buf *lists);
-void rg_reply_with(struct rg *rg, uint64_t client, const Hawser__RgAnswer *a, struct clu_buf *lists);
+void rg_reply_with(struct rg *rg, uint64_t client, Hawser__RgAnswer *a, struct clu_buf *lists); /* the request is done */
 void rg_reply_code(struct rg *rg, uint64_t client, int code, const char *why); /* the request is done */
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);

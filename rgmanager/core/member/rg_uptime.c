@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "rg_member.h"
 #include "rg_place.h"
 
 /* What a recovery policy has disabled is down until an operator disables it too. */
@@ -24,22 +25,22 @@ static enum rg_time kind_of(const struct rg_uptime *u, const struct rg_cluster *
 	return is_wanted_off(u, s) || (!u->ms[RG_T_UP] && !u->failures) ? RG_T_PLANNED : RG_T_DOWN;
 }
 
-void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, const struct rg_moment *at)
+void rg_uptime_count(struct rg_uptime *u, const struct rg *rg, const struct rg_svc *s)
 {
-	uint64_t ms = u->since_us ? at->now_ms - u->at_ms : 0;
+	uint64_t ms = u->since_us ? rg->now_ms - u->at_ms : 0;
 	uint64_t repaid = u->now == RG_T_UP && !u->failed ? MIN(ms, u->owed_ms) : 0;
 
 	if (!u->since_us)
-		u->since_us = at->wall_us;
-	u->at_ms = at->now_ms;
+		u->since_us = rg->wall_us;
+	u->at_ms = rg->now_ms;
 	u->ms[u->now] += ms - repaid;
 	u->owed_ms -= repaid;
-	u->quorate_ms += at->quorate ? ms : 0;
+	u->quorate_ms += rg->local_quorate ? ms : 0;
 	u->outage_ms += u->failed && u->now == RG_T_DOWN ? ms : 0;
-	u->now = kind_of(u, c, s);
+	u->now = kind_of(u, &rg->cluster, s);
 	if (u->now == RG_T_UP && s->owner)
 		rg_ids_add(&u->ran_on, s->owner);
-	if (u->failed && (s->state == RG_STARTED || rg_is_spare(c, s))) {
+	if (u->failed && (s->state == RG_STARTED || rg_is_spare(&rg->cluster, s))) {
 		u->repairs++;
 		u->repair_ms += u->outage_ms;
 		u->outage_ms = 0;
@@ -70,13 +71,18 @@ void rg_uptime_backdate(struct rg_uptime *u, uint32_t ms)
 
 #define UPTIME_FIELDS(F) F(since_us), F(quorate_ms), F(failures), F(repairs), F(repair_ms), F(failed), F(outage_ms)
 
-void rg_uptime_save(const struct rg_uptime *src, Hawser__RgUptime *dst)
+void rg_uptime_save(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *dst)
 {
+	struct rg_uptime until_now = s->local->uptime, *src = &until_now;
+
+	rg_uptime_count(src, rg, s);
 	hawser__rg_uptime__init(dst);
 	UPTIME_FIELDS(RG_COPY_FIELD);
 	dst->up_ms = src->ms[RG_T_UP];
 	dst->down_ms = src->ms[RG_T_DOWN];
 	dst->planned_ms = src->ms[RG_T_PLANNED];
+	dst->ran_on = s->local->uptime.ran_on.id;
+	dst->n_ran_on = s->local->uptime.ran_on.n;
 }
 
 void rg_uptime_load(struct rg_uptime *dst, const Hawser__RgUptime *src, uint64_t now_ms)

@@ -27,19 +27,16 @@ struct rg_uptime {
 	uint64_t at_ms;
 };
 
-struct rg_moment {
-	uint64_t now_ms, wall_us;
-	bool quorate; /* this node */
-};
+struct rg;
 
 /* Counts the time since the last call, and goes on by the present state of the service. */
-void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, const struct rg_moment *at);
+void rg_uptime_count(struct rg_uptime *u, const struct rg *rg, const struct rg_svc *s);
 /* Before a transition: counts a failure if the event is one. */
 void rg_uptime_event(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, enum rg_life_event event);
 /* The failure that was just counted happened so much earlier. */
 void rg_uptime_backdate(struct rg_uptime *u, uint32_t ms);
 
-void rg_uptime_save(const struct rg_uptime *u, Hawser__RgUptime *ret);
+void rg_uptime_save(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret); /* up to this moment */
 void rg_uptime_load(struct rg_uptime *u, const Hawser__RgUptime *o, uint64_t now_ms);
 
 #endif

@@ -128,9 +128,8 @@ void rg_ask_fence_due(struct rg *rg)
 
 void rg_ask_fence_last(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
-			return;
+	if (rg_has_member(&rg->cluster, rg->self))
+		return;
 	for (unsigned i = 0; i < rg->cluster.n_nodes && rg->local_quorate; i++)
 		if (rg->cluster.nodes[i].lost && !rg_fenced_will_deal(rg, rg->cluster.nodes[i].nodeid))
 			ask_fence(rg, &rg->cluster.nodes[i]);

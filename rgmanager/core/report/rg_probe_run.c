@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "rg_report_priv.h"
 #include "rg_track.h"
@@ -34,18 +35,15 @@ static uint64_t next_run_ms(const struct rg *rg, unsigned id)
 
 	if (!is_in_force(rg, id) || p->child || !rg->admitted || rg->shutdown || rg->exiting)
 		return CLU_NEVER;
-	return p->due_ms > rg->now_ms ? p->due_ms : rg->now_ms;
+	return MAX(p->due_ms, rg->now_ms);
 }
 
 uint64_t rg_probes_deadline(const struct rg *rg)
 {
 	uint64_t first = CLU_NEVER;
 
-	for (unsigned id = 0; id < RG_NPROBES; id++) {
-		uint64_t next = next_run_ms(rg, id);
-
-		first = next < first ? next : first;
-	}
+	for (unsigned id = 0; id < RG_NPROBES; id++)
+		first = MIN(first, next_run_ms(rg, id));
 	return first;
 }
 

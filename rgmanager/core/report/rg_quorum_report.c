@@ -8,14 +8,9 @@
  */
 void rg_check_quorum_waits(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->quorum_waits.n;) {
-		uint32_t id = rg->quorum_waits.id[i];
-
-		if (!rg_ids_has(&rg->up, id) || rg->quorum_ring.seq >= rg->loss_ring.seq)
-			rg_ids_del(&rg->quorum_waits, id);
-		else
-			i++;
-	}
+	for (unsigned i = rg->quorum_waits.n; i--;)
+		if (!rg_ids_has(&rg->up, rg->quorum_waits.id[i]) || rg->quorum_ring.seq >= rg->loss_ring.seq)
+			rg_ids_del(&rg->quorum_waits, rg->quorum_waits.id[i]);
 }
 
 /* The next RG_M_READY would fail a service for an old first stop, which the group has passed over while it ran elsewhere. */

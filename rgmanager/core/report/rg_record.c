@@ -111,7 +111,7 @@ void rg_record_act(struct rg *rg)
 		return;
 	r->count_ms = rg->now_ms + COUNT_MS;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		rg_record_count(rg, rg->cluster.svcs[i]);
+		rg_uptime_count(&rg->cluster.svcs[i]->local->uptime, rg, rg->cluster.svcs[i]);
 	if (!r->stored_ms)
 		r->stored_ms = rg->now_ms;
 	if (may_store(rg) && !r->flush_by_ms &&

@@ -110,32 +110,21 @@ static bool last_try(struct rg *rg)
  */
 static bool leaves_untold_leftover(const struct rg *rg)
 {
-	bool alone = true;
+	bool alone = !rg_has_member(&rg->cluster, rg->self);
 
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
-			alone = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (alone ? is_leftover(rg, rg->cluster.svcs[i]) : is_unheard_leftover(rg, rg->cluster.svcs[i]))
 			return true;
 	return false;
 }
 
-/* false: a member that stays has not written it down yet; ret_stays: there is one at all. */
-static bool all_have_kept(const struct rg *rg, bool *ret_stays)
+/* false: a member that stays has not written it down yet. */
+static bool all_have_kept(const struct rg *rg)
 {
-	bool all = true;
-
-	*ret_stays = false;
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
-		const struct rg_node *n = &rg->cluster.nodes[i];
-
-		if (!n->present || n->leaving || n->nodeid == rg->self)
-			continue;
-		*ret_stays = true;
-		all = all && rg_ids_has(&rg->kept, n->nodeid);
-	}
-	return all;
+	for (const struct rg_node *n = rg->cluster.nodes; n < rg->cluster.nodes + rg->cluster.n_nodes; n++)
+		if (n->present && !n->leaving && n->nodeid != rg->self && !rg_ids_has(&rg->kept, n->nodeid))
+			return false;
+	return true;
 }
 
 /*
@@ -145,13 +134,12 @@ static bool all_have_kept(const struct rg *rg, bool *ret_stays)
 static bool others_know(struct rg *rg)
 {
 	Hawser__RgMessage m = rg_message(RG_M_LEAVING, NULL);
-	bool stays, all = all_have_kept(rg, &stays);
 
 	if (!rg_left_by(rg, rg->self))
 		return true;
 	if (!rg->keep_by_ms)
 		rg->keep_by_ms = rg->now_ms + RG_KEEP_MS;
-	if (stays && !all && rg->now_ms < rg->keep_by_ms)
+	if (!all_have_kept(rg) && rg->now_ms < rg->keep_by_ms)
 		return false;
 	if (rg->kept.n || !rg_runs_frozen_service(&rg->cluster, rg->self))
 		return true;
@@ -165,7 +153,7 @@ static bool others_know(struct rg *rg)
 
 uint64_t rg_shutdown_deadline(const struct rg *rg)
 {
-	return rg->keep_by_ms && !rg->exiting && !rg->stop_asked && rg->now_ms < rg->keep_by_ms ? rg->keep_by_ms : CLU_NEVER;
+	return !rg->exiting && !rg->stop_asked && rg->now_ms < rg->keep_by_ms ? rg->keep_by_ms : CLU_NEVER;
 }
 
 void rg_say_leaving(struct rg *rg)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "clu_state_file.h"
 #include "rg_report_priv.h"
@@ -92,9 +93,7 @@ void rg_file_stored(struct rg *rg, const struct clu_stored *st)
 		return;
 	}
 	f->unstored = true;
-	f->pause_ms = f->pause_ms ? 2 * f->pause_ms : FIRST_PAUSE_MS;
-	if (f->pause_ms > LONGEST_PAUSE_MS)
-		f->pause_ms = LONGEST_PAUSE_MS;
+	f->pause_ms = f->pause_ms ? MIN(2 * f->pause_ms, LONGEST_PAUSE_MS) : FIRST_PAUSE_MS;
 	f->retry_ms = rg->now_ms + f->pause_ms;
 	snprintf(why, sizeof(why), "cannot record %s: %s; repair the file system, it is tried again", kinds[id].subject,
 		strerror(-st->result));

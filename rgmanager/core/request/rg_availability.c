@@ -21,7 +21,7 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 		o.svc = s->name;
 		o.owner = (char *)(s->owner ? rg_node_name(rg, s->owner) : "");
 		o.uptime = &uptime;
-		rg_record_uptime(rg, s, &uptime);
+		rg_uptime_save(rg, s, &uptime);
 		o.moves = s->local->moved;
 		o.n_moves = RG_NCAUSES;
 		o.cut = with_resources && !rg_resources_list(rg, s, &room, &resources);
@@ -37,7 +37,6 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 		rg_stage_times_save(&rg->failover[stage], stage, &times);
 		clu_pb_add(&lists, CLU_PB_FIELD(rg_answer, failover_stages), &times.base, NULL);
 	}
-	a.done = true;
 	a.wall_us = rg->wall_us;
 	rg_reply_with(rg, client, &a, &lists);
 }

@@ -248,7 +248,6 @@ void rg_status(struct rg *rg, uint64_t client)
 			rg_service_info(rg, s, s->name, CLU_PB_FIELD(rg_status, services), &lists);
 	}
 	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, status), &st.base, &lists);
-	a.done = true;
 	rg->notice_due = true;
 	rg_reply_with(rg, client, &a, &answer);
 	clu_buf_free(&maintenance);

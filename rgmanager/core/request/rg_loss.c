@@ -64,14 +64,6 @@ static uint32_t place_of(const struct rg_cluster *c, const struct rg_svc *s)
 	return s && (s->state == RG_STARTED || s->state == RG_STARTING) && rg_is_member(c, s->owner) ? s->owner : 0;
 }
 
-static bool has_member(const struct rg_cluster *c)
-{
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (c->nodes[i].present)
-			return true;
-	return false;
-}
-
 /* Appends the fate of the service to an RgAnswer, if the loss concerns it. */
 static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was, uint32_t lost, struct clu_buf *why,
 	struct clu_buf *ret)
@@ -98,7 +90,7 @@ static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was
 			     (!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));
 		if (s->flags & RG_FLAG_FROZEN)
 			clu_buf_str(why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
-		else if (!has_member(&c->cluster))
+		else if (!rg_has_member(&c->cluster, 0))
 			clu_buf_str(why, "no other node runs rgmanager");
 		else if (was->policy && was->policy->recovery != RG_MANUAL && rg_ends_with_node(&rg->cluster, was, lost))
 			clu_buf_str(why, "it may run on no other node");

@@ -73,14 +73,13 @@ static void add_checked(const struct rg *rg, const Hawser__RgPreflight *result, 
 static void add_missing_agents(const struct rg *rg, const struct rg_svc *s, struct findings *all)
 {
 	for (unsigned i = 0; i < s->n_lacks && all->n < MAX_FINDINGS; i++) {
-		const struct rg_node *n = rg_node_find(&rg->cluster, s->lacks[i].nodeid);
 		Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
 
 		f.svc = (char *)s->name;
 		f.why = s->lacks[i].why;
 		f.remedy = (char *)"install or repair the agent";
-		if (n && n->present && rg_may_inherit(&rg->cluster, s, n->nodeid))
-			add(all, f, n->nodeid, 0);
+		if (rg_is_member(&rg->cluster, s->lacks[i].nodeid) && rg_may_inherit(&rg->cluster, s, s->lacks[i].nodeid))
+			add(all, f, s->lacks[i].nodeid, 0);
 	}
 }
 
@@ -152,6 +151,5 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	o.maintenance_ends = c->maintenance && c->maintenance != RG_MAINT_ON;
 	o.locked = c->locked;
 	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, outlook), &o.base, &all.packed);
-	a.done = true;
 	rg_reply_with(rg, client, &a, &answer);
 }

@@ -46,7 +46,6 @@ static void reply(struct rg *rg, uint64_t client, const char *name, const struct
 		add_move(rg, &s->local->moves[i], &parts);
 	rg_service_info(rg, s, name, CLU_PB_FIELD(rg_why, service), &parts);
 	clu_pb_add(&answer, CLU_PB_FIELD(rg_answer, why_of), &w.base, &parts);
-	a.done = true;
 	rg_reply_with(rg, client, &a, &answer);
 }
 

@@ -56,6 +56,14 @@ bool rg_is_member(const struct rg_cluster *c, uint32_t nodeid)
 	return n && n->present;
 }
 
+bool rg_has_member(const struct rg_cluster *c, uint32_t except)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].present && c->nodes[i].nodeid != except)
+			return true;
+	return false;
+}
+
 bool rg_takes_part(const struct rg_node *n)
 {
 	return n && n->present && n->ready && !n->leaving && !n->lost;

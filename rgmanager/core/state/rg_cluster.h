@@ -202,6 +202,7 @@ bool rg_runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid);
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
 struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_is_member(const struct rg_cluster *c, uint32_t nodeid);
+bool rg_has_member(const struct rg_cluster *c, uint32_t except);
 bool rg_takes_part(const struct rg_node *n); /* services may run there */
 bool rg_node_fails(const struct rg_node *n, enum rg_probe_id probe);
 bool rg_node_wavers(const struct rg_node *n, enum rg_probe_id probe);

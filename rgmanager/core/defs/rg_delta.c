@@ -94,14 +94,19 @@ static void pair_children(struct rg_inst *old, struct rg_inst *now)
 	pair(old, now, false);
 }
 
+static void keep_events(struct rg_window old, struct rg_window *now)
+{
+	old.max = now->max;
+	old.expire_s = now->expire_s;
+	*now = old;
+}
+
 static void keep_state(const struct rg_inst *old, struct rg_inst *now)
 {
 	now->state = old->state;
 	memcpy(now->check_ms, old->check_ms, sizeof(now->check_ms));
-	memcpy(now->failures.stamp_ms, old->failures.stamp_ms, sizeof(old->failures.stamp_ms));
-	now->failures.n = old->failures.n;
-	memcpy(now->restarts.stamp_ms, old->restarts.stamp_ms, sizeof(old->restarts.stamp_ms));
-	now->restarts.n = old->restarts.n;
+	keep_events(old->failures, &now->failures);
+	keep_events(old->restarts, &now->restarts);
 	now->restarts_in_a_row = old->restarts_in_a_row;
 	now->restarted_ms = old->restarted_ms;
 }

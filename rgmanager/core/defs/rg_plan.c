@@ -173,33 +173,34 @@ int rg_plan_rank(struct rg_inst *root)
 	return r;
 }
 
-static void window_expire(struct rg_window *w, uint64_t now_ms)
+static void drop_oldest(struct rg_window *w)
 {
-	unsigned keep = 0;
-
-	for (unsigned i = 0; i < w->n; i++)
-		if (!w->expire_s || now_ms - w->stamp_ms[i] < (uint64_t)w->expire_s * 1000)
-			w->stamp_ms[keep++] = w->stamp_ms[i];
-	w->n = keep;
+	w->n--;
+	memmove(w->stamp_ms, w->stamp_ms + 1, w->n * sizeof(w->stamp_ms[0]));
+	memmove(w->events, w->events + 1, w->n * sizeof(w->events[0]));
 }
 
 bool rg_window_exceeded(struct rg_window *w, uint64_t now_ms)
 {
-	unsigned room = sizeof(w->stamp_ms) / sizeof(w->stamp_ms[0]);
+	uint32_t events = 0;
 
-	window_expire(w, now_ms);
-	return w->max && w->n >= (w->max < room ? w->max : room);
+	while (w->n && w->expire_s && now_ms - w->stamp_ms[0] >= (uint64_t)w->expire_s * 1000)
+		drop_oldest(w);
+	for (unsigned i = 0; i < w->n; i++)
+		events += w->events[i];
+	return w->max && events >= w->max;
 }
 
 void rg_window_add(struct rg_window *w, uint64_t now_ms)
 {
-	unsigned room = sizeof(w->stamp_ms) / sizeof(w->stamp_ms[0]);
-
-	if (w->n == room) {
-		memmove(w->stamp_ms, w->stamp_ms + 1, (room - 1) * sizeof(w->stamp_ms[0]));
-		w->n--;
+	if (w->n && (uint32_t)w->events[w->n - 1] * RG_WINDOW_GROUPS < w->max) {
+		w->events[w->n - 1]++;
+		return;
 	}
-	w->stamp_ms[w->n++] = now_ms;
+	if (w->n == RG_WINDOW_GROUPS)
+		drop_oldest(w);
+	w->stamp_ms[w->n] = now_ms;
+	w->events[w->n++] = 1;
 }
 
 static void print_flags(const struct rg_inst *i, struct clu_buf *ret)

@@ -17,10 +17,13 @@
 enum rg_inst_state { RG_I_STOPPED, RG_I_STARTED, RG_I_FAILED, RG_I_DISABLED };
 enum rg_independent { RG_DEPENDENT, RG_INDEPENDENT, RG_NON_CRITICAL };
 
-/* Counts events inside a time window: tested first, then counted. */
+#define RG_WINDOW_GROUPS 16
+
+/* Counts events inside a time window: tested first, then counted. With a high limit they expire in groups, each with its first. */
 struct rg_window {
 	uint32_t max, expire_s;	/* max 0 = no window; expire_s 0 = nothing is forgotten */
-	uint64_t stamp_ms[16];
+	uint64_t stamp_ms[RG_WINDOW_GROUPS];
+	uint16_t events[RG_WINDOW_GROUPS];
 	unsigned n;
 };
 

@@ -333,6 +333,13 @@ static void windows_forget(void **state)
 	rg_window_add(&w, 2000);
 	assert_true(rg_window_exceeded(&w, 10999));
 	assert_false(rg_window_exceeded(&w, 11000));
+	w = (struct rg_window){ .max = 100, .expire_s = 10 };
+	for (uint64_t ms = 0; ms < 100; ms++) {
+		assert_false(rg_window_exceeded(&w, ms));
+		rg_window_add(&w, ms);
+	}
+	assert_true(rg_window_exceeded(&w, 9999));
+	assert_false(rg_window_exceeded(&w, 10000));
 	w = (struct rg_window){ .max = 1, .expire_s = 0 };
 	rg_window_add(&w, 1);
 	assert_true(rg_window_exceeded(&w, UINT64_MAX));

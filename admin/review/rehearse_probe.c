@@ -2,6 +2,8 @@
 /* Each node that would restart a running service probes its new definition. rgmanager's checks cover only the one in force. */
 #include "config.h"
 
+#include <unistd.h>
+
 #include "admin_json.h"
 #include "clu_clock.h"
 #include "rehearse.h"
@@ -24,7 +26,8 @@ static void add_answer(struct rehearse *x, const char *node, json_t *answer)
 {
 	const json_t *f;
 
-	if (!GET(answer, "findings"))
+	/* COMPAT: the start script that release 1.0.0 gave for nodes without systemd lacks hawser-tasks. */
+	if (!GET(answer, "findings") && access("/run/systemd/system", F_OK) == 0)
 		ccs_model_outcome(x->result, "note", "note",
 			"hawser-tasks on %s has not probed the new definitions, so they are taken to work there.", node);
 	EACH(f, GET(answer, "findings"))

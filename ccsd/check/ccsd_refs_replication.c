@@ -24,6 +24,8 @@ static const char *fault_of(const struct clu_node *n, unsigned copies)
 {
 	const struct clu_node *outer = clu_node_child(n, NULL);
 
+	if (clu_node_child(n, "track"))
+		return "it cannot have a <track>; use health_program or health_gateway of <rm>";
 	if (!outer || clu_node_next(outer, NULL))
 		return "it needs exactly one outer resource, which replicates; nest the others in that one";
 	if (!clu_res_element_has(clu_node_name(outer), CLU_RES_REPLICATES))

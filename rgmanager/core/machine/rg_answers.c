@@ -79,20 +79,27 @@ static void follow_resource(struct rg *rg, struct rg_node *n, struct rg_obstacle
 		}
 }
 
+static void renew_bars_of(struct rg *rg, struct rg_svc *s, struct rg_node *n)
+{
+	struct clu_buf before = CLU_BUF_INIT;
+
+	clu_buf_append(&before, s->obstacles, s->n_obstacles * sizeof(*s->obstacles));
+	/* An added disk may be a barred one under another name. */
+	if (s->disk_since != rg->cluster.version)
+		rg_obstacles_drop(s, n->nodeid, RG_ACTIVE_THERE);
+	for (const struct rg_obstacle *o = (void *)before.data; (const char *)o < before.data + before.len; o++)
+		if (o->nodeid == n->nodeid && o->kind == RG_ACTIVE_THERE)
+			follow_resource(rg, n, *o);
+	rg->error = before.error ?: rg->error;
+	clu_buf_free(&before);
+}
+
 void rg_bars_renew(struct rg *rg)
 {
 	for (struct rg_node *n = rg->cluster.nodes; n < rg->cluster.nodes + rg->cluster.n_nodes; n++) {
-		for (struct rg_svc **s = rg->cluster.svcs; s < rg->cluster.svcs + rg->cluster.n_svcs; s++) {
-			struct rg_obstacle bar;
-
-			if (!rg_bar_left_by(*s, n))
-				continue;
-			bar = *rg_bar_left_by(*s, n);
-			/* An added disk may be the barred one under another name. */
-			if ((*s)->disk_since != rg->cluster.version)
-				rg_obstacles_drop(*s, n->nodeid, RG_ACTIVE_THERE);
-			follow_resource(rg, n, bar);
-		}
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			if (rg_bar_left_by(rg->cluster.svcs[i], n))
+				renew_bars_of(rg, rg->cluster.svcs[i], n);
 		for (unsigned i = n->unlisted.n; i--;)
 			follow_resource(rg, n, UNLISTED_BAR(n, i));
 	}
@@ -164,9 +171,12 @@ int rg_obstacles_save(const struct rg_cluster *c, size_t file_room, struct clu_b
 	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs && (!file_room || ret->len < file_room); s++) {
 		if (file_room && (*s)->hides_data && !(*s)->gone)
 			rg_obstacle_pack(*s, &(struct rg_obstacle){ (*s)->hides_data, .kind = RG_DATA_IN_USE }, ret);
-		for (unsigned k = 0; k < (*s)->n_obstacles && !rg_svc_is_over(*s); k++)
-			if (!file_room || &(*s)->obstacles[k] == rg_bar_left_by(*s, rg_node_find(c, (*s)->obstacles[k].nodeid)))
-				rg_obstacle_pack(*s, &(*s)->obstacles[k], ret);
+		for (unsigned k = 0; k < (*s)->n_obstacles && !rg_svc_is_over(*s); k++) {
+			const struct rg_obstacle *o = &(*s)->obstacles[k];
+
+			if (!file_room || (o->kind == RG_ACTIVE_THERE && rg_bar_left_by(*s, rg_node_find(c, o->nodeid))))
+				rg_obstacle_pack(*s, o, ret);
+		}
 	}
 	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++)
 		for (unsigned i = 0; i < n->unlisted.n; i++)

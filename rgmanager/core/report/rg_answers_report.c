@@ -118,6 +118,21 @@ struct report {
 	bool differs, any;
 };
 
+/* An update may take the first active resource from the service while this node is away. The others must bar it then. */
+static void report_further_active(const struct rg *rg, const struct rg_svc *s, const struct rg_requirement *q, unsigned n,
+	uint32_t first, struct report *r)
+{
+	struct rg_obstacle o;
+
+	for (; n--; q++)
+		if (q->answer == CLU_A_ACTIVE && !rg_is_own_work(rg, q) && obstacle_of(rg, s, q, &o) && o.resource != first) {
+			rg_obstacle_pack(s, &o, &r->list);
+			r->differs = true;
+		}
+	for (unsigned i = 0; i < s->n_obstacles; i++)
+		r->differs |= s->obstacles[i].nodeid == rg->self && s->obstacles[i].resource && s->obstacles[i].resource != first;
+}
+
 /* Takes the service's requirements from *at on. */
 static void report_service(const struct rg *rg, const struct rg_svc *s, const struct rg_requirements *all, unsigned *at,
 	struct report *r)
@@ -125,6 +140,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 	/* A start under way hides what it will fail at. If that counted as a repair, it would be tried without end. */
 	bool changes = s->owner == rg->self && s->state != RG_STARTED;
 	struct rg_obstacle found[RG_NCHECKED] = { { 0 } }, o;
+	const unsigned from = *at;
 
 	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at)
 		if (obstacle_of(rg, s, &all->list[*at], &o) && (!*found[o.kind].why || o.outlasts_stop))
@@ -142,6 +158,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 		if (now)
 			rg_obstacle_pack(s, now, &r->list);
 	}
+	report_further_active(rg, s, &all->list[from], *at - from, found[RG_ACTIVE_THERE].resource, r);
 }
 
 bool rg_say_checked(struct rg *rg, const struct rg_requirements *all, uint64_t round)

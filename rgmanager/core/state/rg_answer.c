@@ -28,16 +28,19 @@ bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b)
 
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o)
 {
-	struct rg_obstacle *slot = rg_obstacle_at(s, o->nodeid, o->kind);
+	struct rg_obstacle *list = s->obstacles;
+	unsigned i = 0;
 
-	if (!slot) {
-		slot = realloc(s->obstacles, (s->n_obstacles + 1) * sizeof(*slot));
-		if (!slot)
+	while (i < s->n_obstacles && (list[i].nodeid != o->nodeid || list[i].kind != o->kind || list[i].resource != o->resource))
+		i++;
+	if (i == s->n_obstacles) {
+		list = realloc(list, (i + 1) * sizeof(*list));
+		if (!list)
 			return -ENOMEM;
-		s->obstacles = slot;
-		slot += s->n_obstacles++;
+		s->obstacles = list;
+		s->n_obstacles++;
 	}
-	*slot = *o;
+	list[i] = *o;
 	return 0;
 }
 

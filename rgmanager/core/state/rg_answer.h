@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A node's answer for a service is a list of obstacles, at most one of each kind. rg_answers.c has the rules. */
+/* A node's answer for a service is a list of obstacles, one of each kind or for each active resource. rg_answers.c has the rules. */
 #ifndef RG_ANSWER_H
 #define RG_ANSWER_H
 
@@ -36,7 +36,7 @@ struct rg_obstacle {
 };
 
 uint32_t rg_identity_hash(const char *identity);
-struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* NULL: none */
+struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* the first, or NULL */
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b); /* each may be NULL */
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o); /* 0 or -ENOMEM */
 void rg_obstacles_drop(struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* nodeid 0: on all nodes */

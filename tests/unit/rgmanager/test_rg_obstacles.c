@@ -273,6 +273,27 @@ static void the_bar_of_a_node_that_has_left_returns_with_the_disk(void **state)
 	}
 }
 
+static void a_node_that_has_left_bars_each_of_its_disks(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS "<service name='db' autostart='0'/>" TAIL);
+	answer_all(w, NULL);
+	w_config(w, HEAD("3") DOMAINS "<service name='db' autostart='0'><fs name='e' mountpoint='/e' device='/dev/sde'/>"
+				      "<fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>" TAIL);
+	answer_all(w, "D");
+	w_op(w, 1, "enable", DB, 1);
+	answer_all(w, "D");
+	w_ends(w, 2);
+	w_config(w, HEAD("4") DOMAINS WITH_DISK("") TAIL);
+	check_again(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
+	w_fenced(w, 2, "agent");
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_removed_disk_inside_the_mount_point_is_no_excuse(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'>"
@@ -737,6 +758,7 @@ int main(void)
 		cmocka_unit_test(an_old_file_revives_no_refusal),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_outlasts_all_other_members),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_follows_the_disk),
+		cmocka_unit_test(a_node_that_has_left_bars_each_of_its_disks),
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_returns_with_the_disk),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),

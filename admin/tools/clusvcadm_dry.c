@@ -16,18 +16,39 @@ static void print_json(const Hawser__RgAnswer *a)
 	json_t *j = json_pack("{s:i, s:s, s:s, s:s, s:o}", "code", a->code, "answer", rg_code_text(a->code), "why", a->why,
 		"owner",
 		a->owner ? a->owner_name : "", "moves", trip_json(a, false));
+	json_t *changing = a->n_changing ? json_array() : NULL;
 
+	for (size_t i = 0; i < a->n_changing; i++)
+		json_array_append_new(changing, clu_json_text(a->changing[i]));
+	if (changing)
+		json_object_set_new(j, "changing", changing);
 	if (j)
 		clu_json_print(stdout, j);
 	json_decref(j);
 }
 
-static void print_text(const Hawser__RgAnswer *a)
+static void note_deferred(const Hawser__RgRequest *q, const Hawser__RgAnswer *a, struct clu_buf *ret)
+{
+	/* COMPAT: beside release 1.0.0, the owners report a deferred update only in words. */
+	Hawser__RgAnswer *owners = !a->code && !a->all_changing && !strcmp(q->op, "unfreeze") ? status_applied() : NULL;
+
+	for (size_t i = 0; i < a->n_changing; i++)
+		clu_buf_printf(ret,
+			"clusvcadm: warning: %s was changed while %s was frozen; its changed resources would restart, and what "
+			"runs on them\n",
+			a->changing[i], strcmp(a->changing[i], q->svc) != 0 ? q->svc : "it");
+	if (owners && *owners->why)
+		clu_buf_printf(ret, "clusvcadm: warning: an unfreeze restarts what was changed meanwhile; the members say:\n%s", owners->why);
+	if (owners)
+		hawser__rg_answer__free_unpacked(owners, NULL);
+}
+
+static void print_text(const Hawser__RgAnswer *a, bool changes)
 {
 	struct clu_buf b = CLU_BUF_INIT;
 
 	clu_buf_printf(&b, "Nothing is done. The command would answer: %s%s%s\n", rg_code_text(a->code), *a->why ? ": " : "", a->why);
-	if (!a->n_history && !a->n_changing)
+	if (!a->n_history && !changes)
 		clu_buf_str(&b, "No service would start, stop or move.\n");
 	else if (a->n_history)
 		clu_buf_str(&b, "If every program that it runs ends well:\n\n");
@@ -85,6 +106,7 @@ bool clusvcadm_warn(const Hawser__RgRequest *q)
 int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 {
 	ProtobufCMessage *m = NULL;
+	struct clu_buf deferred = CLU_BUF_INIT;
 	const Hawser__RgAnswer *a;
 	int r;
 
@@ -103,14 +125,14 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 		return 1;
 	}
 	a = (const Hawser__RgAnswer *)m;
+	note_deferred(q, a, &deferred);
 	if (json)
 		print_json(a);
 	else
-		print_text(a);
+		print_text(a, deferred.len);
 	fflush(stdout);
-	for (size_t i = 0; i < a->n_changing; i++)
-		fprintf(stderr, "clusvcadm: warning: %s was changed while %s was frozen; its changed resources would restart\n",
-			a->changing[i], strcmp(a->changing[i], q->svc) != 0 ? q->svc : "it");
+	fputs(clu_buf_text(&deferred), stderr);
+	clu_buf_free(&deferred);
 	(void)warn_of_failing_starts(a);
 	if (!strcmp(q->op, "drain") && !a->code && *a->why)
 		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);

@@ -201,6 +201,8 @@ static void add_wait(struct rg *rg, const struct rg_svc *s, struct rg_effect *e)
 		(void)rg_svc_waits(rg, s, &wait, &remedy);
 	if (wait.len)
 		clu_buf_printf(why, "%s waits for %s", why->len ? "; it then" : "it", wait.data);
+	if (wait.len && e->was_deferred && runs_on(s))
+		clu_buf_str(why, ", unless this update restores the definition that it runs by");
 	clu_buf_free(&wait);
 	e->needs_primary = remedy.verb == CLU_DO_PROMOTE;
 	clu_buf_free(&remedy.text);

@@ -123,6 +123,7 @@ void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *o
 	for (struct rg_svc **s = of->cluster.svcs; of->dry_run && s < of->cluster.svcs + of->cluster.n_svcs; s++)
 		if ((*s)->deferred && !rg_frozen_user(&of->cluster, *s))
 			clu_pb_add_text(&trips, CLU_PB_FIELD(rg_answer, changing), (*s)->name);
+	a->all_changing = rg_has(&of->cluster, RG_F_ANSWERS);
 	rg_reply_with(rg, client, a, &trips);
 	free(all);
 }

@@ -208,7 +208,7 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
 	const struct rg_entry *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
-	const struct rg_svc *frozen = s->deferred && !rg->cluster.maintenance ? rg_frozen_user(&rg->cluster, s) : NULL;
+	const struct rg_svc *frozen = s->deferred ? rg_frozen_user(&rg->cluster, s) : NULL;
 
 	if (claim) {
 		rg_entry_text(&rg->cluster, claim, wait);
@@ -223,6 +223,9 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 	} else if (rg_refusal(s)) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
 		remedy_of_update(remedy, "the corrected file; if the file is right, remove that cause on ", rg_node_name(rg, s->owner));
+	} else if (frozen && rg->cluster.maintenance) {
+		clu_buf_str(wait, "the end of maintenance mode, and runs as it was defined before; its changed resources then restart");
+		clu_remedy_add(remedy, CLU_DO_END_MAINTENANCE);
 	} else if (frozen) {
 		clu_buf_printf(wait, "%s to be unfrozen, and runs as it was defined before; its changed resources then restart", frozen->name);
 		clu_remedy_add(remedy, CLU_DO_UNFREEZE, frozen->name);

@@ -25,12 +25,14 @@ json_t *query_inventory(const json_t *arguments);
 json_t *query_release(const json_t *arguments);
 /*
  * services, may_be_active: what would keep these services of the draft from starting here.
+ * added: resources (TYPE:NAME) for which a taken port counts in spite of may_be_active.
  * locate: instead, "resources" says of each one (TYPE:NAME) that may run here whether it is "active", "idle" or "unknown".
+ * Without `services`, that covers all.
  */
 json_t *query_probe(const json_t *arguments);
 /*
  * folder, mounted, unless, except: "pid" is a process that keeps data in the folder, outside of the cgroups in `except`.
- * It is 0 also if the folder is not mounted as that flag says, or if a path in `unless` leads to it.
+ * It is 0, and "examined" is false, if the folder is not mounted as that flag says, or if a path in `unless` leads to it.
  */
 json_t *query_writer(const json_t *arguments);
 /* service: whether lvsd accepts its router. */

@@ -97,9 +97,10 @@ static const char *ask(struct rg_requirements *needs)
 static void judge(struct probe *p, const struct rg_requirement *q)
 {
 	bool is_active = q->answer == CLU_A_ACTIVE || q->answer == CLU_A_PORT_TAKEN || q->answer == CLU_A_IN_USE;
+	bool needs_port = q->answer == CLU_A_PORT_TAKEN && task_has(json_object_get(p->arguments, "added"), q->resource);
 	struct clu_buf why = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 
-	if ((is_active || q->answer == CLU_A_AT_BOOT) && task_flag(p->arguments, "may_be_active"))
+	if ((is_active || q->answer == CLU_A_AT_BOOT) && task_flag(p->arguments, "may_be_active") && !needs_port)
 		return;
 	if (rg_requirement_fault(q, &why, &remedy))
 		report(p, is_active || (!q->uncertain && q->answer != CLU_A_AT_BOOT), q->svc, clu_buf_text(&why),
@@ -109,13 +110,14 @@ static void judge(struct probe *p, const struct rg_requirement *q)
 /* Only rgmanager can ask a copy of a replicated service. */
 static json_t *locate(struct probe *p, const struct rg_registry *agents)
 {
+	const json_t *only = json_object_get(p->arguments, "services");
 	json_t *keys = json_array(), *resources = json_object();
 	struct clu_buf of_validator = CLU_BUF_INIT;
 	struct rg_inst *tree;
 	const char *why;
 
 	for (const struct rg_policy *s = p->rm->policies; s < p->rm->policies + p->rm->n_policies; s++) {
-		if (!may_run(p, s) || rg_tree_build(s, agents, &tree, &of_validator, NULL) < 0)
+		if ((only && !task_has(only, s->name)) || !may_run(p, s) || rg_tree_build(s, agents, &tree, &of_validator, NULL) < 0)
 			continue;
 		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 			if (i->n_checks && i->meta->path && !i->role && !task_has(keys, i->key)) {

@@ -28,14 +28,18 @@ json_t *query_writer(const json_t *arguments)
 	const char *cgroups[MAX_CGROUPS + 1] = { NULL };
 	char real[PATH_MAX];
 	unsigned n = 0;
+	bool examined;
 	int r = mount_table_read("/proc/self/mountinfo", &mounts);
 
 	FOR_EACH(name, json_object_get(arguments, "except"))
 		if (json_string_length(name) && n < MAX_CGROUPS)
 			cgroups[n++] = json_string_value(name);
-	if (r == 0 && realpath(folder, real) && (mount_table_top(&mounts, real) != NULL) == task_flag(arguments, "mounted") &&
-		!any_leads_to(json_object_get(arguments, "unless"), real))
+	examined = r == 0 && realpath(folder, real) && (mount_table_top(&mounts, real) != NULL) == task_flag(arguments, "mounted") &&
+		!any_leads_to(json_object_get(arguments, "unless"), real);
+	if (examined)
 		r = mount_hidden_writer_outside(real, cgroups);
 	mount_table_free(&mounts);
-	return r < 0 ? task_error(502, "%s could not be examined: %s", folder, strerror(-r)) : json_pack("{s:i}", "pid", r);
+	if (r < 0)
+		return task_error(502, "%s could not be examined: %s", folder, strerror(-r));
+	return json_pack("{s:i, s:b}", "pid", r, "examined", examined);
 }

@@ -8,7 +8,7 @@
 
 /*
  * true: it would, and a sentence is appended to why. The owners are asked whether a process keeps data in those mount points.
- * The removal of a mount needs an answer. Without a status from rgmanager, all members are asked.
+ * Silence counts against the update. For a frozen service, and without a status from rgmanager, all members are asked.
  */
 bool ccs_mounts_swap_data(const struct clu_conf *in_force, const struct clu_conf *new, const Hawser__RgStatus *status,
 	struct clu_buf *why);

@@ -34,7 +34,7 @@ int rehearse_corosync(struct rehearse *x, struct clu_buf *why);
 
 struct rg_effect;
 struct rg_rehearsal;
-bool rehearse_redefines(const struct rehearse *x, const struct rg_effect *e); /* a running service starts by a new definition */
+bool rehearse_redefines(const struct rehearse *x, const struct rg_effect *e); /* a running service gets a new definition */
 void rehearse_probe(struct rehearse *x, const struct rg_rehearsal *r);
 
 #endif

@@ -208,6 +208,8 @@ static bool changes(const struct rehearse *x, const char *service, bool also_by_
 
 bool rehearse_redefines(const struct rehearse *x, const struct rg_effect *e)
 {
+	if (e->kind == RG_EFFECT_WAITS || e->ends_deferral)
+		return true;
 	return e->from && e->to && rg_effect_touches(e) && changes(x, e->pool, e->kind == RG_EFFECT_RESTARTS);
 }
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_capture.h"
 #include "clu_path.h"
@@ -26,4 +27,9 @@ json_t *review_ask(uint32_t nodeid, const char *query, json_t *arguments, unsign
 	free(text);
 	json_decref(request);
 	return result;
+}
+
+bool review_expects_answers(void)
+{
+	return access("/run/systemd/system", F_OK) == 0;
 }

@@ -285,3 +285,39 @@ def test_a_dry_run_probes_the_new_definition(cluster):
     wait_for(lambda: "would be refused or fail on n1" in sh(n2, "ccs_tool put --dry-run /var/guard.xml"), "the warning")
     sh(n1, "systemctl start dlmd")
     assert "would be refused" not in sh(n2, "ccs_tool put --dry-run /var/guard.xml")
+
+
+def test_a_server_keeps_the_disk_of_another_service_and_after_work_by_hand(cluster):
+    n1, n2 = cluster.lab.nodes
+    writer = '<systemd name="w" unit="writer"/>'
+    for node in n1, n2:
+        node.write(UNITS + "writer.service", "[Service]\nStandardOutput=append:/var/my-data/rows\n" + SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    n1.write("/var/d.xml", '<service name="d" domain="routers">%s</service>' % DISK)
+    sh(n1, "ccs_tool put --wait /var/d.xml")
+    assert put(n1, writer, 'with="d" depend="service:d"').code == 0
+    cluster.wait_service("service:s", owner="n1")
+    typo = ("ccs_tool", "set", "service:d", "fs:data", "mountpoint=/var/my-date")
+    for done in n2.run(*typo), put(n2, writer), put(n2, '<ocf name="x" type="Dummy"/>'):
+        assert done.code and "service:s would lose the disk in /var/my-data, where process" in done.err, done
+
+    sh(n1, "ccs_tool maintenance on; systemctl stop writer")
+    assert "A stopped server may have its data there" in n2.run(*typo).err
+    sh(n1, "umount /var/my-data")
+    sh(n2, "mount /var/disk /var/my-data; systemctl start writer")
+    assert "keeps data on n2" in n1.run(*typo).err
+    sh(n2, "systemctl stop writer; umount /var/my-data")
+    n1.run(*typo, check=True)
+    wait_for(lambda: "runs as it was defined before" in sh(n2, "clusvcadm --why d"), "the deferral")
+
+
+def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(cluster):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, DISK).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    n1.run("systemd-run", "/usr/bin/python3", "-c", LISTENER, check=True)
+    n2.write("/var/web.xml", n1.read("/var/s.xml").replace(DISK, DISK + NGINX))
+    wait_for(lambda: "listens on port 80" in sh(n2, "ccs_tool put --dry-run /var/web.xml"), "the warning")
+    sh(n1, "mkdir /run/bin; ln -s /bin/false /run/bin/mount.xfs; mount --bind /run/bin /usr/local/sbin")
+    done = put(n1, DISK.replace("ext4", "xfs"))
+    assert "holds ext4, not xfs" in done.out + done.err and is_mounted(n1, "/var/my-data"), done

@@ -65,10 +65,13 @@ def reviewed(admin: Admin, node: Any, path: str) -> Iterator[None]:
                                % (", ".join(review["services"]) or "no service", ", ".join(sorted(touched - named))))
 
 
+DISABLE_FIRST = r"(?:hide data|has not told) .* Run clusvcadm -d (\S+),"
+
+
 def return_to_disk(admin: Admin, node: Any, result: Any, argv: tuple[str, ...]) -> Any:
     """A correction is refused while a server runs without its disk. What it has written there is given up."""
     disabled: list[str] = []
-    while result.code != 0 and (advice := re.search(r"hide data .* Run clusvcadm -d (\S+),", result.err)):
+    while result.code != 0 and (advice := re.search(DISABLE_FIRST, result.err)):
         if advice[1] in disabled:
             break
         admin.log("a tool on %s advises: clusvcadm -d %s, the update, and clusvcadm -e" % (node.name, advice[1]))

@@ -117,7 +117,8 @@ static json_t *locate(struct probe *p, const struct rg_registry *agents)
 	const char *why;
 
 	for (const struct rg_policy *s = p->rm->policies; s < p->rm->policies + p->rm->n_policies; s++) {
-		if ((only && !task_has(only, s->name)) || !may_run(p, s) || rg_tree_build(s, agents, &tree, &of_validator, NULL) < 0)
+		if ((only && !task_has(only, s->name)) || !may_run(p, s) ||
+			rg_tree_build(s, agents, &tree, &of_validator, NULL) < 0)
 			continue;
 		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
 			if (i->n_checks && i->meta->path && !i->role && !task_has(keys, i->key)) {

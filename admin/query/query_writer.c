@@ -34,8 +34,9 @@ json_t *query_writer(const json_t *arguments)
 	FOR_EACH(name, json_object_get(arguments, "except"))
 		if (json_string_length(name) && n < MAX_CGROUPS)
 			cgroups[n++] = json_string_value(name);
-	examined = r == 0 && realpath(folder, real) && (mount_table_top(&mounts, real) != NULL) == task_flag(arguments, "mounted") &&
-		!any_leads_to(json_object_get(arguments, "unless"), real);
+	examined = r == 0 && realpath(folder, real) &&
+		   (mount_table_top(&mounts, real) != NULL) == task_flag(arguments, "mounted") &&
+		   !any_leads_to(json_object_get(arguments, "unless"), real);
 	if (examined)
 		r = mount_hidden_writer_outside(real, cgroups);
 	mount_table_free(&mounts);

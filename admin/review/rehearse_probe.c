@@ -63,7 +63,8 @@ void rehearse_probe(struct rehearse *x, const struct rg_rehearsal *r)
 			if ((*e)->to == node->nodeid && rehearse_redefines(x, *e))
 				list_service(*e, services, added);
 		if (json_array_size(services))
-			add_answer(x, node->name, clu_clock_ms(CLOCK_MONOTONIC) < until_ms ? ask(x, node, services, added) : NULL);
+			add_answer(x, node->name,
+				clu_clock_ms(CLOCK_MONOTONIC) < until_ms ? ask(x, node, services, added) : NULL);
 		json_decref(services);
 		json_decref(added);
 	}

@@ -22,7 +22,7 @@
 
 extern char **environ;
 
-static struct rlimit files_before;	/* rlim_max 0: not changed */
+static struct rlimit files_before; /* rlim_max 0: not changed */
 
 void clu_child_more_files(void)
 {
@@ -158,8 +158,11 @@ static pid_t vfork_into(int cgroup, struct launch *l)
 {
 #if defined(__x86_64__) && defined(__LP64__)
 	_Alignas(64) char stack[STACK_BYTES];
-	struct clone_args args = { .flags = CLONE_VM | CLONE_VFORK | CLONE_INTO_CGROUP, .exit_signal = SIGCHLD,
-		.stack = (uintptr_t)stack, .stack_size = sizeof(stack), .cgroup = (uint64_t)cgroup };
+	struct clone_args args = { .flags = CLONE_VM | CLONE_VFORK | CLONE_INTO_CGROUP,
+		.exit_signal = SIGCHLD,
+		.stack = (uintptr_t)stack,
+		.stack_size = sizeof(stack),
+		.cgroup = (uint64_t)cgroup };
 	long result = SYS_clone3;
 
 	__asm__ volatile("syscall\n\t"
@@ -259,7 +262,7 @@ static int open_pipes(const struct clu_run *run, int in[2], int out[2], int err[
 		return -errno;
 	/* Only our ends: the program expects blocking ones. */
 	if ((in[1] >= 0 && fcntl(in[1], F_SETFL, O_NONBLOCK) < 0) || fcntl(out[0], F_SETFL, O_NONBLOCK) < 0 ||
-	    fcntl(err[0], F_SETFL, O_NONBLOCK) < 0)
+		fcntl(err[0], F_SETFL, O_NONBLOCK) < 0)
 		return -errno;
 	return 0;
 }
@@ -288,7 +291,7 @@ int clu_child_spawn(const struct clu_run *run, struct clu_spawned *ret)
 		r = pid;
 		goto out;
 	}
-	(void)setpgid(pid, pid);	/* both sides do it, so that the group exists whoever comes first */
+	(void)setpgid(pid, pid); /* both sides do it, so that the group exists whoever comes first */
 	*ret = (struct clu_spawned){ .pid = pid, .in_fd = in[1], .out_fd = out[0], .err_fd = err[0] };
 	in[1] = out[0] = err[0] = -1;
 out:

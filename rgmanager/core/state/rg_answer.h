@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A node's answer for a service is a list of obstacles, one of each kind or for each active resource. rg_answers.c has the rules. */
+/* A node's answer for a service lists obstacles: one of each kind, or one for each active resource. See rg_answers.c. */
 #ifndef RG_ANSWER_H
 #define RG_ANSWER_H
 

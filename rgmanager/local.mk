@@ -170,8 +170,8 @@ libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_mode
 	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c \
 	rgmanager/lib/rg_remains.h rgmanager/lib/rg_remains.c
 
-check_PROGRAMS += test_rg_preflight test_rg_obstacles
-TESTS += test_rg_preflight test_rg_obstacles tests/cli/test_preflight.sh
+check_PROGRAMS += test_rg_preflight test_rg_obstacles test_rg_bars
+TESTS += test_rg_preflight test_rg_obstacles test_rg_bars tests/cli/test_preflight.sh
 EXTRA_DIST += tests/cli/test_preflight.sh
 test_rg_preflight_SOURCES = tests/unit/rgmanager/test_rg_preflight.c $(RG_WORLD_CHECKS)
 test_rg_preflight_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
@@ -179,6 +179,9 @@ test_rg_preflight_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_rg_obstacles_SOURCES = tests/unit/rgmanager/test_rg_obstacles.c $(RG_WORLD_CHECKS)
 test_rg_obstacles_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_obstacles_LDADD = librgcore.la $(CMOCKA_LIBS)
+test_rg_bars_SOURCES = tests/unit/rgmanager/test_rg_bars.c $(RG_WORLD_CHECKS)
+test_rg_bars_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_bars_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 dist_man_MANS += man/rgmanager.8
 

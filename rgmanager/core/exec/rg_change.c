@@ -91,6 +91,12 @@ bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
 	return s->planned || (me && me->answers && !me->checked && !rg->opt.assumes_answers && rg_gains_mountpoint(s->local));
 }
 
+/* An operator may have made the change by hand, during a freeze. A check of the former resources would then fail. */
+bool rg_change_holds_checks(const struct rg *rg, const struct rg_svc *s)
+{
+	return s->local->change && s->local->next && s->local->next_differs && rg_change_awaits_answers(rg, s);
+}
+
 /* A lost node may have seen a start that no survivor saw. */
 static bool must_wait(const struct rg *rg, const struct rg_svc *s)
 {

@@ -99,7 +99,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		rg_op_run(rg, s);
 	} else if (s->flags & RG_FLAG_FROZEN) {
 		return; /* left alone; a new configuration is looked at when it is unfrozen */
-	} else if (!rg_change_act(rg, s)) {
+	} else if (!rg_change_act(rg, s) && !rg_change_holds_checks(rg, s)) {
 		l->next_check_ms = rg_check_deadline(s);
 		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))
 			rg_op_run(rg, s);
@@ -268,7 +268,7 @@ uint64_t rg_local_deadline(const struct rg *rg)
 		due = !s->look || s->local->op.kind ? CLU_NEVER : rg_unchecked_deadline(rg, s);
 		t = due && due < t ? due : t;
 		if (s->state != RG_STARTED || s->owner != rg->self || s->local->op.kind || s->flags & RG_FLAG_FROZEN ||
-			!s->local->active || s->local->failed_txn == s->txn)
+			!s->local->active || s->local->failed_txn == s->txn || rg_change_holds_checks(rg, s))
 			continue;
 		due = rg_check_deadline(s);
 		t = due < t ? due : t;

@@ -143,154 +143,22 @@ static void an_added_disk_is_not_mounted_over_the_data_of_its_own_service(void *
 	w_free(w);
 }
 
-static struct world *checked_with_ledger(const char *conf)
+static void a_disk_that_was_swapped_by_hand_is_no_failure_at_the_unfreeze(void **state)
 {
-	struct world *w = w_new(conf);
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d' recovery='disable'>"
+						    "<fs name='e' mountpoint='/srv' device='/dev/sde'/></service>" TAIL,
+		NULL);
 
-	w->with_preflight = w->keep_ledger = true;
-	w_boot_all(w, 3);
-	for (unsigned n = 1; n <= 3; n++)
-		enable(w, n);
-	check_again(w, NULL);
-	return w;
-}
-
-static void a_refused_mount_is_not_made_at_a_start_of_all_nodes(void **state)
-{
-	struct world *w = checked_with_ledger(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL);
-
-	assert_int_equal(move(w, "relocate", DB, 2), RG_ESUCCESS);
-	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
-	answer_all(w, "v");
-	for (int boot = 0; boot < 2; boot++) {
-		for (unsigned n = 1; n <= 3; n++)
-			w_ends(w, n);
-		w_boot_all(w, 3);
-		check_again(w, NULL);
-		assert_false(w_logged(w, "start fs:f"));
-	}
-	assert_non_null(strstr(w_told(w, 1, DB)->wait, "an operator on n2"));
-	assert_int_equal(move(w, "enable", DB, 1), RG_ESUCCESS);
-	for (unsigned n = 3; n >= 1; n--)
-		w_ends(w, n);
-	w_boot_all(w, 3);
-	check_again(w, NULL);
-	w_expect(w, DB, RG_STARTED, 1);
-	w_free(w);
-}
-
-static void an_old_file_revives_no_refusal(void **state)
-{
-	for (unsigned first = 1; first <= 3; first += 2) {
-		struct world *w = checked_with_ledger(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL);
-
-		assert_int_equal(move(w, "relocate", DB, 2), RG_ESUCCESS);
-		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
-		answer_all(w, "v");
-		w_ends(w, 3);
-		assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
-		check_again(w, NULL);
-		assert_int_equal(move(w, "enable", DB, 1), RG_ESUCCESS);
-		w_ends(w, 2);
-		w_ends(w, 1);
-		w_boot(w, first);
-		w_run(w);
-		w_up(w, 4 - first);
-		w_up(w, 2);
-		w_quorum(w, first, true);
-		check_again(w, NULL);
-		assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
-		w_free(w);
-	}
-}
-
-static void the_bar_of_a_node_that_has_left_outlasts_all_other_members(void **state)
-{
-	for (int returns = 0; returns < 2; returns++) {
-		struct world *w = checked_with_ledger(HEAD("1") DOMAINS TAIL);
-
-		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
-		answer_all(w, MISPLACED);
-		w_ends(w, 2);
-		w_ends(w, 1);
-		w_ends(w, 3);
-		w_up(w, 1);
-		w_up(w, 3);
-		check_again(w, NULL);
-		assert_false(w_logged(w, "start fs:f"));
-		if (returns)
-			w_up(w, 2);
-		else
-			w_fenced(w, 2, "agent");
-		check_again(w, NULL);
-		w_expect(w, DB, RG_STARTED, 1);
-		w_free(w);
-	}
-}
-
-static void the_bar_of_a_node_that_has_left_follows_the_disk(void **state)
-{
-	struct world *w = checked(HEAD("1") DOMAINS TAIL, NULL);
-
-	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
-	answer_all(w, MISPLACED);
-	w_ends(w, 2);
-	w_config(w, HEAD("3") DOMAINS "<service name='db'/><service name='web' domain='d'>"
-				      "<fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>" TAIL);
-	check_again(w, NULL);
-	assert_false(w_logged(w, "start fs:f"));
-	assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
-	w_fenced(w, 2, "agent");
-	check_again(w, NULL);
-	w_expect(w, WEB, RG_STARTED, 1);
-	w_free(w);
-}
-
-static void the_bar_of_a_node_that_has_left_returns_with_the_disk(void **state)
-{
-	for (int fenced = 0; fenced < 2; fenced++) {
-		struct world *w = checked_with_ledger(HEAD("1") DOMAINS TAIL);
-
-		w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
-		answer_all(w, MISPLACED);
-		w_ends(w, 2);
-		w_config(w, HEAD("3") DOMAINS TAIL);
-		w_ends(w, 1);
-		w_ends(w, 3);
-		w_up(w, 1);
-		w_up(w, 3);
-		w_same(w);
-		if (fenced)
-			w_fenced(w, 2, "agent");
-		w_config(w, HEAD("4") DOMAINS WITH_DISK("") TAIL);
-		check_again(w, NULL);
-		assert_int_equal(w_logged(w, "start fs:f"), fenced);
-		assert_true(fenced || strstr(w_told(w, 3, DB)->wait, "an operator on n2: fs:/dev/sdb was active"));
-		w_up(w, 2);
-		check_again(w, NULL);
-		w_expect(w, DB, RG_STARTED, 1);
-		w_free(w);
-	}
-}
-
-static void a_node_that_has_left_bars_each_of_its_disks(void **state)
-{
-	struct world *w = checked(HEAD("1") DOMAINS TAIL, NULL);
-
-	w_config(w, HEAD("2") DOMAINS "<service name='db' autostart='0'/>" TAIL);
+	assert_int_equal(move(w, "freeze", DB, 0), RG_ESUCCESS);
+	w_fail(w, "1 status fs:e");
+	w_fail(w, "1 recover fs:e");
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("recovery='disable'") TAIL);
 	answer_all(w, NULL);
-	w_config(w, HEAD("3") DOMAINS "<service name='db' autostart='0'><fs name='e' mountpoint='/e' device='/dev/sde'/>"
-				      "<fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>" TAIL);
-	answer_all(w, "D");
-	w_op(w, 1, "enable", DB, 1);
-	answer_all(w, "D");
-	w_ends(w, 2);
-	w_config(w, HEAD("4") DOMAINS WITH_DISK("") TAIL);
 	check_again(w, NULL);
-	assert_false(w_logged(w, "start fs:f"));
-	w_fenced(w, 2, "agent");
-	check_again(w, NULL);
+	assert_int_equal(move(w, "unfreeze", DB, 0), RG_ESUCCESS);
+	answer_all(w, NULL);
 	w_expect(w, DB, RG_STARTED, 1);
+	assert_true(w_active(w, 1, "fs:f"));
 	w_free(w);
 }
 
@@ -348,45 +216,6 @@ static void a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holde
 		assert_false(w_logged(w, "start fs:f"));
 		w_free(w);
 	}
-}
-
-static void a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down(void **state)
-{
-	for (int by_fencing = 0; by_fencing < 2; by_fencing++) {
-		struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, NULL);
-
-		w_op(w, 1, "enable", DB, 1);
-		answer_all(w, "D");
-		w_ends(w, 2);
-		w_expect(w, DB, RG_STOPPED, 0);
-		assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
-		w_op(w, 1, "enable", DB, 1);
-		answer_all(w, NULL);
-		w_expect(w, DB, RG_STOPPED, 0);
-		if (by_fencing) {
-			w_fenced(w, 2, "agent");
-		} else {
-			w->force = true;
-			assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
-			w->force = false;
-			w_op(w, 1, "enable", DB, 1);
-		}
-		answer_all(w, NULL);
-		w_expect(w, DB, RG_STARTED, 1);
-		w_free(w);
-	}
-}
-
-static void a_failover_waits_for_no_node_that_has_left(void **state)
-{
-	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
-
-	check_again(w, "D");
-	w_ends(w, 2);
-	w_ends(w, 1);
-	answer_all(w, NULL);
-	w_expect(w, DB, RG_STARTED, 3);
-	w_free(w);
 }
 
 static void a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node(void **state)
@@ -754,17 +583,10 @@ int main(void)
 		cmocka_unit_test(an_added_disk_is_not_mounted_because_its_holder_shuts_down),
 		cmocka_unit_test(a_freeze_or_a_failover_lifts_no_bar_of_an_added_disk),
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
-		cmocka_unit_test(a_refused_mount_is_not_made_at_a_start_of_all_nodes),
-		cmocka_unit_test(an_old_file_revives_no_refusal),
-		cmocka_unit_test(the_bar_of_a_node_that_has_left_outlasts_all_other_members),
-		cmocka_unit_test(the_bar_of_a_node_that_has_left_follows_the_disk),
-		cmocka_unit_test(a_node_that_has_left_bars_each_of_its_disks),
-		cmocka_unit_test(the_bar_of_a_node_that_has_left_returns_with_the_disk),
+		cmocka_unit_test(a_disk_that_was_swapped_by_hand_is_no_failure_at_the_unfreeze),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
-		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
-		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),
 		cmocka_unit_test(a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node),
 		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
 		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),

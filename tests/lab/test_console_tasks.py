@@ -186,7 +186,8 @@ def test_a_replicated_database_keeps_the_data_that_a_node_had(site, page):
     hba = os.path.dirname(lab_postgres.CONFIG) + "/pg_hba.conf"
     site.n1.run("mv", hba, hba + ".away", check=True)
     page.click("Apply")
-    page.see("The database is down now")
+    page.see("pg_hba.conf: No such file")
+    assert site.n2.pids_of("postgres") and "The database is down now" not in page.text()
     site.n1.run("mv", hba + ".away", hba, check=True)
     site.n1.run("ccs_tool", "set", "fence_daemon", "post_join_delay=61", timeout=60, check=True)
     page.click("Apply")

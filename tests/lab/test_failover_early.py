@@ -152,9 +152,11 @@ def stall(node, seconds):
 def stall_during_early_ring(cluster, dice):
     """n1 prepares the fencing when it hears the proposal. Without the longer consensus time, 3.6 s would be fatal."""
     n1, n2, n3 = cluster.lab.nodes
+    wait_for(lambda: not n1.pids_of("fence_ipmilan"), "the end of the agents that earlier stalls have prepared")
     since, known = time.time(), n1.log("fenced.log").count("new=prepared")
     n2.kill("corosync")
-    wait_for(lambda: n1.log("fenced.log").count("new=prepared") > known, "the proposal", every=0.002)
+    wait_for(lambda: n1.log("fenced.log").count("new=prepared") > known,
+             lambda: "the proposal:\n" + n1.log("fenced.log")[-3000:], every=0.002)
     time.sleep(dice.uniform(0, 0.15))
     stalled = dice.choice([n1, n3])
     stall(stalled, dice.uniform(3.7, 4.3))

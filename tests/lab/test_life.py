@@ -37,7 +37,8 @@ WATCHDOGS = """cluster nodes=3 quorum=majority fencing=watchdog links=1 spread=1
 round
   then dark-room 2 @db
 round
-  then freeze app db
+  then freeze app
+  then freeze db
   then shut-down @idle reboot
   then cable n1 cluster 12
 """

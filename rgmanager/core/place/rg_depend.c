@@ -170,6 +170,19 @@ bool rg_loses_needed(const struct rg_cluster *c, const struct rg_svc *s, struct 
 	return false;
 }
 
+/* An update has ended its relation to a service, and gives it the storage of that one. It still runs on that storage. */
+bool rg_inherits_base(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	bool may = s->policy->has_storage && !(s->flags & RG_FLAG_FROZEN) && rg_has(c, RG_F_LEDGER);
+	const struct rg_entry *claim = may ? rg_claim_against(c, s, s->owner) : NULL;
+	const struct rg_svc *o = claim ? rg_svc_find(c, claim->svc) : NULL;
+
+	if (!o || o->owner != s->owner || o->state != RG_STOPPING || !rg_is_member(c, s->owner) || !rg_stops_first(c, s, o))
+		return false;
+	clu_buf_printf(why, "it gets %s from %s, which is being stopped", claim->identity, o->name);
+	return true;
+}
+
 const char *rg_need(const struct rg_svc *s, enum rg_need need)
 {
 	const struct rg_relation *r;

@@ -47,11 +47,13 @@ uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s); /* w
 
 /* Of a started service. Each appends its reason. */
 bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* for rg_must_stop() */
+bool rg_inherits_base(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* likewise */
 
 /* Even with nowhere to go. Inline, since every evaluation asks this of every service, and most are related to no other. */
 static inline bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	return s->policy && s->policy->related && rg_relation_stops(c, s, why);
+	return s->policy &&
+	       ((s->policy->related && rg_relation_stops(c, s, why)) || (c->claims.n && rg_inherits_base(c, s, why)));
 }
 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* once another node fits */

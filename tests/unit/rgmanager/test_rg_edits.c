@@ -628,6 +628,22 @@ static void every_member_shows_an_update_that_waits_for_a_frozen_follower(void *
 	w_free(w);
 }
 
+static void a_follower_that_gets_the_disk_stops_before_the_unmount(void **state)
+{
+	static const char *const merged[] = { CONF("2", "<service name='b' domain='nofb'>" DISK APP "</service>"),
+		CONF("2", ON_1("") "<service name='b' domain='nofb'>" DISK APP "</service>") };
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct world *w = running(CONF("1", ON_1(DISK) FOLLOWER), RG_PROTO_MAX);
+
+		w_config(w, merged[i]);
+		assert_order(w, "n1 stop script:app", "n1 stop fs:data");
+		assert_order(w, "n1 start fs:data", "n1 start script:app");
+		w_expect(w, B, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
 static void a_service_without_storage_stops_beside_a_frozen_follower(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(RES) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
@@ -687,6 +703,7 @@ int main(void)
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_an_application_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),
+		cmocka_unit_test(a_follower_that_gets_the_disk_stops_before_the_unmount),
 		cmocka_unit_test(every_member_shows_an_update_that_waits_for_a_frozen_follower),
 		cmocka_unit_test(a_service_without_storage_stops_beside_a_frozen_follower),
 		cmocka_unit_test(a_changed_independent_subtree_restarts_alone),

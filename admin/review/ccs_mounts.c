@@ -4,12 +4,12 @@
 #include "ccs_mounts.h"
 
 #include <jansson.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "admin_json.h"
 #include "clu_clock.h"
 #include "clu_conf_name.h"
-#include "clu_preflight.h"
 #include "cman_info.h"
 #include "review_ask.h"
 #include "rg_domain.h"
@@ -18,12 +18,16 @@
 #include "rg_rename.h"
 
 #define ASK_S 5 /* for one question; after so long no further added mount is asked about */
+#define KEY_MAX 256 /* of TYPE:NAME */
 
 /* The update of one running service. */
 struct change {
 	struct rg_rm *old_rm, *new_rm;
+	json_t *new_names; /* of renamed services */
+	const struct cman_info *cluster; /* NULL: corosync does not answer */
 	const struct rg_policy *old, *new;
-	uint32_t self, node; /* the one that is asked */
+	uint32_t owner; /* 0: not known */
+	uint32_t node; /* the one that is asked */
 	bool frozen;
 	uint64_t until_ms; /* of the questions about added mounts */
 	struct clu_buf *why;
@@ -31,7 +35,7 @@ struct change {
 
 static json_t *ask(const struct change *c, const char *query, json_t *arguments)
 {
-	return review_ask(c->node == c->self ? 0 : c->node, query, arguments, ASK_S);
+	return review_ask(c->cluster && c->node == c->cluster->own_id ? 0 : c->node, query, arguments, ASK_S);
 }
 
 struct writer {
@@ -101,7 +105,7 @@ static bool hides_data(void *ctx, const struct rg_resource *r)
 	if (!folder || rg_each_resource(c->old, mounts_on, (void *)folder) || clu_clock_ms(CLOCK_MONOTONIC) >= c->until_ms)
 		return false;
 	w = find_writer(c, json_pack("{s:s}", "folder", folder));
-	if (!w.known && review_expects_answers() && rg_each_resource(c->old, is_program, NULL))
+	if (!w.known && review_expects_answers() && (c->old->followed || rg_each_resource(c->old, is_program, NULL)))
 		return refuse_unseen(c, "mount a disk", folder);
 	if (!w.pid)
 		return false;
@@ -114,41 +118,11 @@ static bool hides_data(void *ctx, const struct rg_resource *r)
 	return true;
 }
 
-/* ---- a removed mount ---- */
+/* ---- a removed mount: each program that outlasts the update keeps the mounts on which it has data ---- */
 
-static bool needs_instance_of(const struct rg_rm *rm, const struct rg_policy *a, const struct rg_policy *b)
+static const struct rg_policy *successor(const struct change *c, const struct rg_policy *old)
 {
-	for (const struct rg_ref *ref = b->instances ? a->depend.first : NULL; ref; ref = ref->next)
-		if (rg_rm_related(rm, ref->name) == b)
-			return true;
-	return false;
-}
-
-/* Does b run wherever a does? */
-static bool runs_beside(const struct rg_rm *rm, const struct rg_policy *a, const struct rg_policy *b)
-{
-	struct clu_buf of_a = CLU_BUF_INIT, of_b = CLU_BUF_INIT;
-	bool share;
-
-	if (a == b || needs_instance_of(rm, a, b))
-		return true;
-	if (!a->with.first && !b->with.first)
-		return false;
-	rg_put_leaders(rm, a, &of_a);
-	rg_put_leaders(rm, b, &of_b);
-	share = clu_preflight_share_name(clu_buf_text(&of_a), clu_buf_text(&of_b));
-	clu_buf_free(&of_a);
-	clu_buf_free(&of_b);
-	return share;
-}
-
-/* As rg_each_resource(), for the service and those that run beside it. */
-static bool each_beside(const struct rg_rm *rm, const struct rg_policy *own, rg_resource_fn *fn, void *ctx)
-{
-	for (const struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies; p++)
-		if (runs_beside(rm, own, p) && rg_each_resource(p, fn, ctx))
-			return true;
-	return false;
+	return rg_rm_policy(c->new_rm, json_string_value(json_object_get(c->new_names, old->name)) ?: old->name);
 }
 
 static bool is_program_not_in(void *policy, const struct rg_resource *r)
@@ -156,103 +130,182 @@ static bool is_program_not_in(void *policy, const struct rg_resource *r)
 	return is_program(NULL, r) && !rg_names_identity(policy, true, r->identity, NULL);
 }
 
-struct list {
-	const struct rg_policy *policy;
-	json_t *names;
-	bool only_shared;
+/* The service that runs the program after the update; NULL: none. A new program in its service may be another spelling of it. */
+static const struct rg_policy *next_service(const struct change *c, const struct rg_policy *old,
+	const struct rg_resource *program)
+{
+	const struct rg_policy *same = successor(c, old);
+
+	if (!is_program_not_in((void *)same, program))
+		return same;
+	for (const struct rg_policy *p = c->new_rm->policies; p < c->new_rm->policies + c->new_rm->n_policies; p++)
+		if (!is_program_not_in((void *)p, program) &&
+			is_program_not_in((void *)rg_rm_policy(c->old_rm, p->name), program))
+			return p;
+	return rg_each_resource(same, is_program_not_in, (void *)old) ? same : NULL;
+}
+
+/* As rg_each_resource(), also for the services that start before it on its node: its leaders, and the instances that it needs. */
+static bool each_base(const struct rg_rm *rm, const struct rg_policy *p, rg_resource_fn *fn, void *ctx)
+{
+	struct clu_buf leaders = CLU_BUF_INIT;
+	bool found = rg_each_resource(p, fn, ctx);
+
+	rg_put_leaders(rm, p, &leaders);
+	for (char *rest = leaders.data, *name; !found && (name = strsep(&rest, ","));)
+		found = strcmp(name, p->service) != 0 && rg_each_resource(rg_rm_policy(rm, name), fn, ctx);
+	for (const struct rg_ref *ref = p->depend.first; ref && !found; ref = ref->next) {
+		const struct rg_policy *needed = rg_rm_related(rm, ref->name);
+
+		found = needed && needed->instances && rg_each_resource(needed, fn, ctx);
+	}
+	clu_buf_free(&leaders);
+	return found;
+}
+
+static const char *key_of(const struct rg_resource *r, char ret[KEY_MAX])
+{
+	snprintf(ret, KEY_MAX, "%s:%s", clu_node_name(r->res.def), clu_node_attr(r->res.def, "name") ?: "");
+	return ret;
+}
+
+struct unharmed {
+	const struct change *c;
+	const char *folder;
+	const struct rg_policy *service;
+	json_t *cgroups;
 };
 
 /* The cgroup of a unit is systemd's, and that of another resource is named by its key (rg_contain.c). */
-static bool note_other_program(void *ctx, const struct rg_resource *r)
+static bool note_unharmed(void *ctx, const struct rg_resource *r)
 {
-	const char *unit = strchr(r->identity, ':') + 1, *name = clu_node_attr(r->res.def, "name");
-	const struct list *l = ctx;
+	const struct unharmed *u = ctx;
+	const struct rg_policy *next;
+	char key[KEY_MAX];
 
-	if (!is_program_not_in((void *)l->policy, r))
+	if (!is_program(NULL, r))
+		return false;
+	next = next_service(u->c, u->service, r);
+	if (next && !each_base(u->c->new_rm, next, mounts_on, (void *)u->folder))
 		return false;
 	if (clu_res_is(&r->res, CLU_RES_UNIT))
-		json_array_append_new(l->names, json_sprintf("%s.service", unit));
-	else if (name)
-		json_array_append_new(l->names, json_sprintf("%s:%s", clu_node_name(r->res.def), name));
+		json_array_append_new(u->cgroups, json_sprintf("%s.service", strchr(r->identity, ':') + 1));
+	else
+		json_array_append_new(u->cgroups, json_string(key_of(r, key)));
 	return false;
 }
 
-/* Those that the service will not have. Their data may go with them, unless a new program may be their successor. */
-static json_t *cgroups_of_other_programs(const struct change *c)
+/* Of the programs on that mount which keep it, or which the update removes. */
+static json_t *cgroups_of_unharmed(const struct change *c, const char *folder)
 {
-	struct list l = { c->new, json_array(), false };
+	struct unharmed u = { c, folder, c->old_rm->policies, json_array() };
 
-	if (!rg_each_resource(c->new, is_program_not_in, (void *)c->old))
-		(void)each_beside(c->old_rm, c->old, note_other_program, &l);
-	return l.names;
+	for (; u.service < c->old_rm->policies + c->old_rm->n_policies; u.service++)
+		if (each_base(c->old_rm, u.service, mounts_on, (void *)folder))
+			(void)rg_each_resource(u.service, note_unharmed, &u);
+	return u.cgroups;
 }
 
-static bool note_mountpoint(void *ctx, const struct rg_resource *r)
+static bool note_mountpoint(void *list, const struct rg_resource *r)
 {
-	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
-	const struct list *l = ctx;
-
-	if (folder && !(l->only_shared && clu_res_is_exclusive(&r->res)))
-		json_array_append_new(l->names, json_string(folder));
+	if (clu_res_value(&r->res, CLU_RES_MOUNTPOINT))
+		json_array_append_new(list, json_string(clu_res_value(&r->res, CLU_RES_MOUNTPOINT)));
 	return false;
 }
 
-/* Those on the service's node after the update: its own, those of services that run beside it, and shared ones. */
-static json_t *mountpoints_beside(const struct change *c)
+static bool note_shared_mountpoint(void *list, const struct rg_resource *r)
 {
-	struct list l = { .names = json_array() };
+	return !clu_res_is_exclusive(&r->res) && note_mountpoint(list, r);
+}
 
-	for (const struct rg_policy *p = c->new_rm->policies; p < c->new_rm->policies + c->new_rm->n_policies; p++) {
-		l.only_shared = !runs_beside(c->new_rm, c->new, p);
-		(void)rg_each_resource(p, note_mountpoint, &l);
+/* Those that the service has after the update. Only the node can tell whether one is another name of the removed one. */
+static json_t *next_mountpoints(const struct change *c, const struct rg_policy *next)
+{
+	json_t *list = json_array();
+
+	(void)each_base(c->new_rm, next, note_mountpoint, list);
+	for (unsigned i = 0; i < c->new_rm->n_policies; i++)
+		(void)rg_each_resource(&c->new_rm->policies[i], note_shared_mountpoint, list);
+	return list;
+}
+
+/* Takes the arguments. An operator may have moved a frozen service, so the other members are asked until one has the mount. */
+static struct writer find_writer_anywhere(struct change *c, json_t *arguments)
+{
+	const bool searches = c->cluster && (!c->owner || (c->frozen && review_expects_answers()));
+	struct writer w = { .known = true };
+
+	c->node = c->owner;
+	if (c->owner)
+		w = find_writer(c, json_incref(arguments));
+	for (unsigned i = 0; searches && w.known && !w.examined && i < c->cluster->n_members; i++) {
+		c->node = c->cluster->members[i].nodeid;
+		if (c->cluster->members[i].member && c->node != c->owner && !rg_domain_forbids(c->old_rm, c->old, c->node))
+			w = find_writer(c, json_incref(arguments));
 	}
-	return l.names;
+	json_decref(arguments);
+	return w;
 }
 
-/* A server that was stopped by hand has no file open, and starts again before or at the unfreeze. */
-static bool is_stopped_in_part(const struct change *c)
+static bool is_seen_to_run(const struct change *c, const char *key)
 {
 	size_t len;
-	const char *xml = clu_conf_bytes(c->old_rm->conf, &len), *key;
-	json_t *state, *result = ask(c, "probe",
-			       json_pack("{s:s%, s:s, s:[s], s:b}", "xml", xml, len, "on", node_name(c), "services", c->old->name,
-				       "locate", true));
-	bool stopped = !GET(result, "resources");
+	const char *xml = clu_conf_bytes(c->old_rm->conf, &len);
+	json_t *result = ask(c, "probe",
+		json_pack("{s:s%, s:s, s:[s], s:b}", "xml", xml, len, "on", node_name(c), "services", c->old->name,
+			"locate", true));
+	bool runs = text_is(GET(result, "resources"), key, "active");
 
-	json_object_foreach(json_object_get(result, "resources"), key, state)
-		stopped = stopped || !rg_same_text(json_string_value(state), "active");
 	json_decref(result);
-	return stopped;
+	return runs;
 }
 
-static bool loses_data(void *ctx, const struct rg_resource *r)
+struct program {
+	struct change *c;
+	const struct rg_policy *next;
+	char key[KEY_MAX];
+};
+
+static bool loses_data(void *program, const struct rg_resource *mount)
 {
-	const char *folder = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
-	const struct change *c = ctx;
+	const char *folder = clu_res_value(&mount->res, CLU_RES_MOUNTPOINT);
+	const struct program *p = program;
+	struct change *c = p->c;
 	struct writer w;
 
-	if (!folder || each_beside(c->new_rm, c->new, mounts_on, (void *)folder))
+	if (!folder || each_base(c->new_rm, p->next, mounts_on, (void *)folder))
 		return false;
-	w = find_writer(c, json_pack("{s:s, s:b, s:o, s:o}", "folder", folder, "mounted", true, "unless", mountpoints_beside(c),
-				   "except", cgroups_of_other_programs(c)));
+	w = find_writer_anywhere(c, json_pack("{s:s, s:b, s:o, s:o}", "folder", folder, "mounted", true, "unless",
+					    next_mountpoints(c, p->next), "except", cgroups_of_unharmed(c, folder)));
 	if (!w.known)
 		return refuse_unseen(c, "lose the disk", folder);
-	if (!w.pid && w.examined && c->frozen && is_stopped_in_part(c)) {
+	/* A server that was stopped by hand has no file open, and starts again before or at the unfreeze. */
+	if (!w.pid && w.examined && c->frozen && !is_seen_to_run(c, p->key)) {
 		clu_buf_printf(c->why,
-			"%s would lose the disk in %s, and not all of the service is seen to run on %s. A stopped server may have its "
-			"data there: keep that mount. Is the disk no longer needed? Unmount it by hand, and repeat the update",
-			c->old->name, folder, node_name(c));
+			"%s would lose the disk in %s, and %s is not seen to run on %s. A stopped server may have its data there: "
+			"start it, and repeat the update. If you know that it needs nothing on that disk, add --force",
+			c->old->name, folder, p->key, node_name(c));
 		return true;
 	}
 	if (!w.pid)
 		return false;
 	clu_buf_printf(c->why,
 		"%s would lose the disk in %s, where process %d keeps data on %s, and go on with the node's own files there: keep "
-		"that mount in the service, or in one that with= ties it to. Is the data to leave the disk? ",
-		c->old->name, folder, w.pid, node_name(c));
+		"that mount in the service of %s, or name the disk's service in its with=. If the process is no part of that "
+		"service, add --force. Is the data to leave the disk? ",
+		c->old->name, folder, w.pid, node_name(c), p->key);
 	advise_stop(c);
 	clu_buf_printf(c->why, ", move the data, %sand repeat the update", c->frozen ? "unmount the disk, " : "");
 	return true;
+}
+
+static bool program_loses_data(void *change, const struct rg_resource *r)
+{
+	struct program p = { .c = change };
+
+	p.next = is_program(NULL, r) ? next_service(p.c, p.c->old, r) : NULL;
+	(void)key_of(r, p.key);
+	return p.next && each_base(p.c->old_rm, p.c->old, loses_data, &p);
 }
 
 /* ---- the services ---- */
@@ -262,61 +315,35 @@ static void note_new_name(void *ctx, const struct rg_policy *old, const struct r
 	json_object_set_new(ctx, old->name, json_string(now->name));
 }
 
-static bool loses_data_on(struct change *c, uint32_t nodeid)
+/* A service without storage and leaders is spared the search for its programs. */
+static bool swaps_data(struct change *c, const struct rg_policy *old, uint32_t owner)
 {
-	c->node = nodeid;
-	return rg_each_resource(c->new, is_program, NULL) && each_beside(c->old_rm, c->old, loses_data, c);
-}
-
-/* For a service whose owner is not known. That alone has the disk mounted. info: NULL if corosync does not answer. */
-static bool loses_data_anywhere(struct change *c, const struct cman_info *info)
-{
-	for (unsigned i = 0; info && i < info->n_members; i++) {
-		const struct cman_member *m = &info->members[i];
-
-		if (m->member && !rg_domain_forbids(c->old_rm, c->old, m->nodeid) && loses_data_on(c, m->nodeid))
-			return true;
-	}
-	return false;
-}
-
-/* false: one of the two files lacks the service. */
-static bool select_service(struct change *c, const json_t *new_names, const char *name)
-{
-	c->old = rg_rm_policy(c->old_rm, name);
-	c->new = rg_rm_policy(c->new_rm, json_string_value(json_object_get(new_names, name)) ?: name);
-	return c->old && c->new;
-}
-
-/* An operator may have moved a frozen service. */
-static bool swaps_data(struct change *c, const Hawser__RgServiceInfo *s, const struct cman_info *info)
-{
-	c->frozen = s->flags & RG_FLAG_FROZEN;
-	c->node = s->owner;
-	return rg_each_resource(c->new, hides_data, c) || loses_data_on(c, s->owner) ||
-	       (c->frozen && review_expects_answers() && loses_data_anywhere(c, info));
+	c->old = old;
+	c->new = successor(c, old);
+	c->node = c->owner = owner;
+	return (owner && rg_each_resource(c->new, hides_data, c)) ||
+	       ((old->has_storage || old->related) && rg_each_resource(old, program_loses_data, c));
 }
 
 static bool any_swaps_data(struct change *c, const Hawser__RgStatus *status)
 {
-	json_t *new_names = json_object();
-	const struct cman_info *info;
 	bool swaps = false;
 
-	if (cman_info_get(&info) < 0)
-		info = NULL;
-	c->self = info ? info->own_id : 0;
+	if (cman_info_get(&c->cluster) < 0)
+		c->cluster = NULL;
 	c->until_ms = clu_clock_ms(CLOCK_MONOTONIC) + ASK_S * 1000;
-	(void)rg_renames(c->old_rm, c->new_rm, true, note_new_name, new_names);
+	c->new_names = json_object();
+	(void)rg_renames(c->old_rm, c->new_rm, true, note_new_name, c->new_names);
 	for (size_t i = 0; status && i < status->n_services && !swaps; i++) {
 		const Hawser__RgServiceInfo *s = status->services[i];
+		const struct rg_policy *old = rg_rm_policy(c->old_rm, *s->instance_of ? s->instance_of : s->name);
 
-		swaps = s->state == RG_STARTED && select_service(c, new_names, *s->instance_of ? s->instance_of : s->name) &&
-			swaps_data(c, s, info);
+		c->frozen = s->flags & RG_FLAG_FROZEN;
+		swaps = old && s->state == RG_STARTED && swaps_data(c, old, s->owner);
 	}
 	for (unsigned i = 0; !status && i < c->old_rm->n_policies && !swaps; i++)
-		swaps = select_service(c, new_names, c->old_rm->policies[i].name) && loses_data_anywhere(c, info);
-	json_decref(new_names);
+		swaps = swaps_data(c, &c->old_rm->policies[i], 0);
+	json_decref(c->new_names);
 	return swaps;
 }
 

@@ -301,6 +301,15 @@ def test_a_server_keeps_the_disk_of_another_service_and_after_work_by_hand(clust
     for done in n2.run(*typo), put(n2, writer), put(n2, '<ocf name="x" type="Dummy"/>'):
         assert done.code and "service:s would lose the disk in /var/my-data, where process" in done.err, done
 
+    def dry_run(services):
+        text = re.sub("<service .*</service>", services, n1.read(lab_conf.CLUSTER_CONF), flags=re.S)
+        n2.write("/var/next.conf", re.sub(r'config_version="\d+"', 'config_version="99"', text))
+        return n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf")
+    for harmful in ('<service name="d" with="s">%s</service><service name="s">%s</service>',
+                    '<service name="d">%s</service><service name="s" with="d"/><service name="t">%s</service>'):
+        assert "would lose the disk" in dry_run(harmful % (DISK, writer)).err
+    assert dry_run('<service name="t">%s</service><service name="s">%s</service>' % (DISK + writer, NGINX)).code == 0
+
     sh(n1, "ccs_tool maintenance on; systemctl stop writer")
     assert "A stopped server may have its data there" in n2.run(*typo).err
     sh(n1, "umount /var/my-data")

@@ -85,6 +85,7 @@ def test_a_node_whose_corosync_stalled_loses():
         wait_for(lambda: "fences first  1" in cluster.said(n2, "fence_tool", "ls"), "n1 to be first")
         n1.kill("corosync", signal.SIGSTOP)
         wait_for(lambda: "that node fences first" in cluster.said(n2, "fence_tool", "ls"), "n2 to miss n1")
+        lab.partition([n1], [n2])  # a node that returns with nothing running is spared
         n1.kill("corosync", signal.SIGCONT)
         wait_for(lambda: n1.bmc.offs() or n2.bmc.offs(), "a fencing", timeout=60)
         assert not n2.bmc.offs()

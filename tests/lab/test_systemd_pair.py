@@ -158,6 +158,7 @@ def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
 @pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_a_reboot_ends_a_start_that_waits(cluster):
     node = cluster.lab.nodes[0]
+    cluster.recover()
     for each in cluster.lab.nodes:
         each.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
     lab_systemd.drop_in(node, "fenced.service", "wait",

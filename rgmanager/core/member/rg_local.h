@@ -145,6 +145,7 @@ struct rg_local {
 	struct rg_slow {
 		uint32_t nodeid, ran_ms, limit_ms;
 		uint64_t heard_ms, txn;
+		bool is_start;
 		char what[112];
 	} slow; /* as its node said; rg_slow.c */
 	struct clu_buf fault; /* of cluster.conf, for which a part of the tree (or all of it) is left out */

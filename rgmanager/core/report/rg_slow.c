@@ -52,6 +52,7 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		if (!s || !is_waited_for(s, w->action))
 			continue;
 		s->local->slow = (struct rg_slow){ from, w->ran_ms, w->limit_ms, .heard_ms = rg->now_ms, .txn = s->txn };
+		s->local->slow.is_start = !strcmp(w->action, "start");
 		snprintf(s->local->slow.what, sizeof(s->local->slow.what), "the %.20s of %.80s", w->action, w->agent);
 	}
 }

@@ -5,6 +5,7 @@
 #include "rg_request_priv.h"
 
 #define REMEDY_STEPS_MAX 8 /* services that one remedy follows */
+#define HUNG_START_MS 30000u
 
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
 {
@@ -204,6 +205,19 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 	}
 }
 
+/* A start within a running service also holds up the next update, which may be its correction. */
+static void remedy_of_slow_agent(const struct rg_svc *s, struct clu_remedy *remedy)
+{
+	if (s->state == RG_STARTING) {
+		clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
+	} else if (s->state == RG_STARTED && s->local->slow.is_start && s->local->slow.ran_ms >= HUNG_START_MS) {
+		clu_buf_str(&remedy->text, "if that start hangs, remove the cause, then ");
+		clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
+		clu_buf_str(&remedy->text, ", then ");
+		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
+	}
+}
+
 static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
@@ -294,8 +308,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (waits_for_look(rg, s, wait) || waits_for_operator(rg, s, wait, remedy))
 		return true;
 	if (rg_slow_text(rg, s, wait)) {
-		if (s->state == RG_STARTING)
-			clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
+		remedy_of_slow_agent(s, remedy);
 		return true;
 	}
 	if (s->local->op.waits && rg_stop_waits_for(rg, s)) {

@@ -234,6 +234,21 @@ static void frozen_is_left_alone(void **state)
 	w_free(w);
 }
 
+static void a_start_that_hangs_after_an_update_has_a_remedy(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS "<service name='web' domain='d'/>" TAIL);
+
+	w_boot_all(w, 3);
+	w->hold_children = true;
+	w_config(w, HEAD("2") DOMAINS "<service name='web' domain='d'><script name='web' file='/w'/></service>" TAIL);
+	while (strcmp(w->child[0].op, "start") != 0)
+		w_end_child(w);
+	w_time(w, 40000);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_non_null(strstr(w_told(w, 2, WEB)->remedy, "clusvcadm -d service:web, then clusvcadm -e service:web"));
+	w_free(w);
+}
+
 /* Which agent it is waited for, and for how long, is known on every node. */
 static void a_stop_that_hangs_is_named_everywhere(void **state)
 {
@@ -624,6 +639,7 @@ int main(void)
 		cmocka_unit_test(disable_ends_a_request_that_waits),
 		cmocka_unit_test(frozen_is_left_alone),
 		cmocka_unit_test(a_stop_that_hangs_is_named_everywhere),
+		cmocka_unit_test(a_start_that_hangs_after_an_update_has_a_remedy),
 		cmocka_unit_test(a_slow_start_that_has_ended_does_not_explain_a_stop),
 		cmocka_unit_test(a_slow_restart_in_place_is_named_everywhere),
 		cmocka_unit_test(a_started_service_waits_for_no_past_start_and_no_check),

@@ -8,7 +8,7 @@ from typing import Any
 from hawserlab import lab_postgres, lab_release
 from hawserlab.lab_conf import CLUSTER_CONF
 
-from . import life_commands, life_file, life_packages, life_spellings, life_updates
+from . import life_advice, life_commands, life_file, life_packages, life_spellings, life_updates
 from .life_admin import Admin, Skipped, step, within
 from .life_updates import change, editing, reviewed
 
@@ -143,11 +143,17 @@ def change_key(admin: Admin, role: str | None = None) -> None:
             conf.insert(0, life_file.parse("<cman/>"))
         conf.findall("cman")[0].set("keyfile", key)
         admin.before_edit, members = None, admin.running()
+        # An earlier edit may still wait for a restart of all nodes. The update then says that it waits too.
+        awaits_restart = life_advice.RESTART_ALL in " ".join(admin.ask(node, "clustat", "--problems").out.split())
         if not life_updates.send(admin, conf):
             return
         for other in admin.site.members:
             if other not in members and other is not forgotten:
                 admin.copy(node, other, os.path.dirname(CLUSTER_CONF))
+        if awaits_restart and admin.quiet:
+            admin.log("a tool advises: " + life_advice.RESTART_ALL)
+            stop_nodes(admin, members)
+            start_nodes(admin, members)
         admin.expect(within(15, lambda: all(key in n.read("/run/hawser/corosync.conf.running") for n in members)),
                      "success without effect", "the key was changed with success, but corosync runs with the old one")
 

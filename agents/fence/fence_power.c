@@ -120,12 +120,18 @@ static struct fence_power_next state_read(struct fence_power *p, uint64_t now_ms
 	return again(p, now_ms);
 }
 
+/* A slow device may carry out a second "off" after the "on", and cut the booting machine. So it gets half of its time first. */
+static uint32_t patience_ms(const struct fence_power *p)
+{
+	return p->phase == FENCE_PHASE_OFF && p->power_timeout_ms / 2 > RESEND_MS ? p->power_timeout_ms / 2 : RESEND_MS;
+}
+
 static struct fence_power_next commanded(struct fence_power *p, uint64_t now_ms, bool done)
 {
 	if (!done && p->phase == FENCE_PHASE_CYCLE)
 		return enter(
 			p, now_ms, FENCE_PHASE_OFF); /* a device without a cycle command, or already off */
-	p->resend_ms = now_ms + (done ? RESEND_MS : RESEND_FAILED_MS);
+	p->resend_ms = now_ms + (done ? patience_ms(p) : RESEND_FAILED_MS);
 	if (p->power_wait_ms && done)
 		return (struct fence_power_next){ .what = FENCE_DO_WAIT, .wait_ms = p->power_wait_ms };
 	return what(FENCE_DO_GET);

@@ -172,6 +172,15 @@ static void a_slow_device_is_awaited(void **state)
 	assert_int_equal(d.n_off, 1);
 }
 
+static void a_slow_device_gets_no_second_off(void **state)
+{
+	struct fence_power p = power(FENCE_OFF);
+	struct device d = { .on = true, .lag_ms = 8000 };
+
+	assert_int_equal(run(&p, &d, NULL), FENCE_END_OFF);
+	assert_int_equal(d.n_off, 1);
+}
+
 /* Accepted is not done: an agent that trusts the acknowledgement would say success here. */
 static void a_lying_device_fails(void **state)
 {
@@ -336,6 +345,7 @@ int main(void)
 		cmocka_unit_test(an_obedient_device_costs_no_wait),
 		cmocka_unit_test(reboot_of_a_machine_that_is_off),
 		cmocka_unit_test(a_slow_device_is_awaited),
+		cmocka_unit_test(a_slow_device_gets_no_second_off),
 		cmocka_unit_test(a_lying_device_fails),
 		cmocka_unit_test(failed_commands_are_repeated),
 		cmocka_unit_test(a_lost_answer_is_no_failure),

@@ -515,6 +515,58 @@ static bool removes_needed_link(const struct clu_conf *in_force, const struct cl
 	return false;
 }
 
+/* A database that listens on localhost by default, unless its agent gives it an address that is up. */
+static bool binds_at_start(const struct clu_res *r)
+{
+	if (r->type->attrs[CLU_RES_LISTEN_OPTIONS])
+		return !strstr(clu_res_value(r, CLU_RES_LISTEN_OPTIONS) ?: "", "listen_addresses");
+	return r->type->attrs[CLU_RES_LISTEN] && !clu_res_value(r, CLU_RES_LISTEN);
+}
+
+struct layout {
+	unsigned databases, addresses_outside;
+	const struct clu_node *address_inside; /* of a database, so that it starts later */
+};
+
+static void read_layout(const struct clu_node *rm, const struct clu_node *x, bool inside, struct layout *ret)
+{
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL)) {
+		const struct clu_node *def = clu_res_definition(clu_node_child(rm, "resources"), c);
+		const struct clu_res r = clu_res_of(def ?: c, clu_node_child(rm, "resource-defaults"));
+
+		ret->databases += binds_at_start(&r);
+		if (clu_res_is(&r, CLU_RES_ADDRESS) && inside)
+			ret->address_inside = c;
+		else if (clu_res_is(&r, CLU_RES_ADDRESS))
+			ret->addresses_outside++;
+		read_layout(rm, c, inside || binds_at_start(&r), ret);
+	}
+}
+
+/* The validator only warns of such an order: it cannot know that clients reach the database there now. */
+static bool takes_database_off_address(const struct clu_node *old_rm, const struct clu_node *rm, struct clu_buf *why)
+{
+	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service")) {
+		const struct clu_node *old = clu_node_child(old_rm, "service");
+		struct layout was = { 0 }, is = { 0 };
+
+		read_layout(rm, s, false, &is);
+		if (!is.address_inside || clu_node_attr(s, "replication"))
+			continue;
+		while (old && !(same_attr(old, s, "name") && same_attr(old, s, "ref")))
+			old = clu_node_next(old, "service");
+		read_layout(old_rm, old, false, &was);
+		if (!was.databases || was.addresses_outside <= is.addresses_outside)
+			continue;
+		clu_buf_printf(why,
+			"the address in line %d would start after the database that contains it, which would then no longer listen "
+			"there: leave it outside of the database. If the database's own configuration has a wildcard, add --force",
+			clu_node_line(is.address_inside));
+		return true;
+	}
+	return false;
+}
+
 static bool swaps_data(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
 {
 	Hawser__RgAnswer *a = NULL;
@@ -534,6 +586,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (forced)
 		return false;
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
+		return true;
+	if (clu_running("cmand") && takes_database_off_address(clu_node_child(clu_conf_root(in_force), "rm"), rm, why))
 		return true;
 	if (ccs_maintenance(in_force) && !ccs_maintenance(new) && stops_work_by_hand(in_force, why))
 		return true;

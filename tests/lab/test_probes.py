@@ -330,3 +330,12 @@ def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(clu
     sh(n1, "mkdir /run/bin; ln -s /bin/false /run/bin/mount.xfs; mount --bind /run/bin /usr/local/sbin")
     done = put(n1, DISK.replace("ext4", "xfs"))
     assert "holds ext4, not xfs" in done.out + done.err and is_mounted(n1, "/var/my-data"), done
+
+
+def test_a_database_keeps_the_address_that_it_listens_on(cluster):
+    n1 = cluster.lab.nodes[0]
+    database = '<postgresql name="db" %s>%s</postgresql>'
+    put(n1, IP + database % ("", ""), 'autostart="0"')
+    done = put(n1, database % ("", IP), 'autostart="0"')
+    assert done.code and "would then no longer listen there" in done.err, done
+    assert put(n1, database % ('postmaster_options="-c listen_addresses=*"', IP), 'autostart="0"').code == 0

@@ -25,6 +25,9 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
+	/* After a failed failback, the node where the service has worked competes with the others again. */
+	if (!s->req_verb && s->target == s->owner && s->home != s->owner && rg_has(&rg->cluster, RG_F_ANSWERS))
+		rg_route_allow(s, s->home);
 	rg_route_start_failed(s);
 	rg_answer_by_failure(rg, s, m->why);
 	rg_start_failure_set(rg, s, s->owner, m->why);

@@ -162,6 +162,19 @@ static void a_disk_that_was_swapped_by_hand_is_no_failure_at_the_unfreeze(void *
 	w_free(w);
 }
 
+static void a_failed_failback_returns_to_the_second_best_node(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 3);
+	w_ends(w, 1);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_fail(w, "1 start script:web");
+	w_up(w, 1);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_removed_disk_inside_the_mount_point_is_no_excuse(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='only2'>"
@@ -585,6 +598,7 @@ int main(void)
 		cmocka_unit_test(an_added_disk_is_not_mounted_over_the_data_of_its_own_service),
 		cmocka_unit_test(a_disk_that_was_swapped_by_hand_is_no_failure_at_the_unfreeze),
 		cmocka_unit_test(a_removed_disk_inside_the_mount_point_is_no_excuse),
+		cmocka_unit_test(a_failed_failback_returns_to_the_second_best_node),
 		cmocka_unit_test(a_disk_that_was_added_during_a_freeze_keeps_a_later_bar),
 		cmocka_unit_test(a_disk_of_a_refused_update_does_not_follow_the_shutdown_of_its_holder),
 		cmocka_unit_test(a_service_that_took_over_a_mount_follows_the_shutdown_of_its_node),

@@ -25,10 +25,12 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
-	/* After a failed failback, the node where the service has worked competes with the others again. */
-	if (!s->req_verb && s->target == s->owner && s->home != s->owner && rg_has(&rg->cluster, RG_F_ANSWERS))
-		rg_route_allow(s, s->home);
+	bool is_failback = !s->req_verb && s->target == s->owner && s->home && s->home != s->owner;
+
 	rg_route_start_failed(s);
+	/* The node where the service has worked competes with the others. Without others, it is the last resort. */
+	if (is_failback && rg_has(&rg->cluster, RG_F_ANSWERS) && rg_choose(&rg->cluster, s, NULL, NULL))
+		rg_route_allow(s, s->home);
 	rg_answer_by_failure(rg, s, m->why);
 	rg_start_failure_set(rg, s, s->owner, m->why);
 	rg_svc_apply(rg, s, RG_E_START_FAILED, s->owner, "start failed: %s", m->why);

@@ -32,10 +32,9 @@ static bool has_resource(const struct sim_world *w, struct rg_inst *tree, const 
 	return false;
 }
 
-/* Beside release 1.0.0, only the update itself says so. */
 bool sim_shows_deferral(const struct rg *rg, const struct rg_svc *s)
 {
-	return rg_frozen_dependent(&rg->cluster, s) && (s->deferred || !rg_has(&rg->cluster, RG_F_ANSWERS));
+	return rg_frozen_dependent(&rg->cluster, s) && s->deferred;
 }
 
 /* It runs by an earlier definition, and the tools say so. */

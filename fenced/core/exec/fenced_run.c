@@ -385,12 +385,12 @@ static bool is_needless(const struct fdom *d, const struct fdom_run *r)
 	return n->v.report == FDOM_REPORT_RESTARTED || (n->v.report == FDOM_REPORT_STOPPED && n->v.reason != FDOM_R_REQUEST);
 }
 
-/* The next master would release a victim that is back, while this agent's "off" may be under way. */
+/* The agent's "off" may be under way. No other node would switch the victim on again, or know that it is about to lose its power. */
 static bool delays_leave(const struct fdom *d, struct fdom_run *r)
 {
 	if (!r->leave_ms)
 		r->leave_ms = d->now_ms;
-	return r->child && fdom_run_victim(d, r)->present && d->now_ms < r->leave_ms + FDOM_YIELD_MS;
+	return r->child && d->now_ms < r->leave_ms + FDOM_YIELD_MS;
 }
 
 void fdom_runs_check(struct fdom *d)

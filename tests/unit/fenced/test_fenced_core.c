@@ -409,7 +409,8 @@ static void test_master_leaves_mid_fence(void **state)
 	fw_all_join(&w);
 	fw_crash(&w, 5);
 	assert_non_null(fw_child(&w, 1, 5));
-	assert_int_equal(fw_ask(&w, 1, "leave", 0, true), 0);
+	assert_int_equal(fw_ask(&w, 1, "leave", 0, true), -EINPROGRESS);
+	fw_advance(&w, 16000);
 	assert_null(fw_child(&w, 1, 5));
 	assert_non_null(fw_child(&w, 2, 5));
 	fw_done(&w);
@@ -445,6 +446,7 @@ static void test_leave_waits_for_the_agents_end(void **state)
 	w.stubborn = true;
 	assert_int_equal(fw_ask(&w, 1, "leave", 0, true), -EINPROGRESS);
 	assert_int_equal(fw_ask(&w, 1, "join", 0, true), -EBUSY);
+	fw_advance(&w, 16000);
 	assert_true(fw_child(&w, 1, 3)->killed);
 	assert_null(fw_child(&w, 2, 3));
 	fw_child_end(&w, 1, 3, 1, "");

@@ -204,6 +204,23 @@ static void test_all_off_then_all_on(void **state)
 	fw_done(&w);
 }
 
+static void test_a_master_that_shuts_down_switches_its_victim_on(void **state)
+{
+	start("<fence><method name='1'><device name='a' port='1' action='off'/><device name='a' port='1' action='on'/></method></fence>",
+		"<fencedevice name='a' agent='fence_apc'/>");
+	fw_crash(&w, 3);
+	fw_event(&w, 1, &(struct clu_event){ .type = CLU_EV_SHUTDOWN });
+	fw_advance(&w, 3000);
+	assert_non_null(fw_child(&w, 1, 3));
+	fw_child_end(&w, 1, 3, 0, "");
+	assert_null(fw_victim(&w, 2, 3));
+	fw_advance(&w, FDOM_OFF_MS);
+	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=on\n"));
+	fw_child_end(&w, 1, 3, 0, "");
+	assert_false(w.n[1].daemon);
+	fw_done(&w);
+}
+
 static unsigned alive(void)
 {
 	unsigned n = 0;
@@ -475,6 +492,7 @@ int main(void)
 		cmocka_unit_test(test_every_device_must_succeed),
 		cmocka_unit_test(test_next_agent_needs_quorum_of_the_present_ring),
 		cmocka_unit_test(test_all_off_then_all_on),
+		cmocka_unit_test(test_a_master_that_shuts_down_switches_its_victim_on),
 		cmocka_unit_test(test_outlets_do_not_wait_for_a_device_that_hangs),
 		cmocka_unit_test(test_outlets_of_one_device_follow_each_other),
 		cmocka_unit_test(test_what_cannot_be_run_is_said),

@@ -65,6 +65,7 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
 }
 
+/* A snapshot of release 1.0.0 has none of this. Each owner reports its deferred updates again. */
 static void drop_answers(struct rg_cluster *c)
 {
 	c->round = 0;

@@ -362,6 +362,11 @@ static enum difference least_difference(struct rg_inst *old, const struct rg_ins
 	return least;
 }
 
+bool rg_delta_replaces(struct rg_inst *now, const struct rg_inst *old)
+{
+	return !rg_outlives_conf(now) && least_difference(now, old) == DIFFERENT;
+}
+
 /* What starts later may need this resource for its answer, unless only its options have changed. */
 static bool is_in_place(struct rg_inst *old, const struct rg_inst *i)
 {

@@ -24,6 +24,7 @@ bool rg_outlives_conf(const struct rg_inst *root);
  */
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up);
 bool rg_delta_exists(struct rg_inst *old, struct rg_inst *now); /* an agent has to act for it; marks nothing */
+bool rg_delta_replaces(struct rg_inst *now, const struct rg_inst *old); /* that resource is removed, or has to restart */
 
 /*
  * After the down phase. A resource that runs on keeps the service's name that it was started with: a script may find its process

@@ -13,6 +13,8 @@
 
 #include "rg_exec_priv.h"
 
+#define COMPARE_AGAIN_MS 5000u
+
 static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
 {
 	Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
@@ -65,12 +67,47 @@ static bool has_mountpoint(struct rg_inst *tree, const char *folder)
 	return i;
 }
 
-bool rg_gains_mountpoint(const struct rg_local *l)
+static bool adds_mountpoint(struct rg_inst *old, struct rg_inst *now)
 {
-	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
-		if (i->mountpoint && !has_mountpoint(l->tree, i->mountpoint))
+	for (struct rg_inst *i = now; i; i = rg_inst_walk(now, i))
+		if (i->mountpoint && !has_mountpoint(old, i->mountpoint))
 			return true;
 	return false;
+}
+
+bool rg_gains_mountpoint(const struct rg_local *l)
+{
+	return adds_mountpoint(l->tree, l->next);
+}
+
+/* Storage may be in an fsck, and a replica in a promotion. The service serves without an independent part. */
+static bool start_hangs(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_op *op = &s->local->op;
+	const struct rg_step *st = op->abort ? NULL : rg_running_step(op);
+
+	return st && st->kind == RG_STEP_START && rg->now_ms >= op->ran_ms + RG_HUNG_START_MS && !st->inst->role &&
+	       !clu_res_is_storage(&(struct clu_res){ .type = st->inst->type }) &&
+	       (s->state == RG_STARTING || !rg_independent_part(st->inst));
+}
+
+/* A restart would spare a new mount the question whether it hides data in use. */
+void rg_change_end_hung_start(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	struct clu_buf findings = CLU_BUF_INIT;
+	struct rg_gaps gaps = { .n_agents = 0 };
+	struct rg_inst *now = NULL;
+
+	if (!l->rebuild || !s->policy || rg->now_ms < l->op.compare_ms || !start_hangs(rg, s) || rg_frozen_user(&rg->cluster, s))
+		return;
+	l->op.compare_ms = rg->now_ms + COMPARE_AGAIN_MS;
+	if (rg_tree_build(s->policy, &rg->opt.registry, &now, &findings, &gaps) == -ENOMEM)
+		rg->error = -ENOMEM;
+	if (now && !gaps.n_agents && rg_delta_replaces(now, l->op.plan.steps[l->op.at].inst) && !adds_mountpoint(l->tree, now))
+		send_result(rg, s, RG_O_CONF_RESTART, "");
+	rg_tree_free(now);
+	clu_buf_free(&findings);
 }
 
 const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s)
@@ -147,7 +184,7 @@ void rg_change_report_deferral(struct rg *rg, struct rg_svc *s)
 	bool deferred = l->change && l->next && l->next_differs && rg_frozen_user(&rg->cluster, s);
 	Hawser__RgMessage m;
 
-	if (deferred == s->deferred || l->deferral_txn == s->txn || !rg_has(&rg->cluster, RG_F_ANSWERS))
+	if (deferred == s->deferred || l->deferral_txn == s->txn)
 		return;
 	m = rg_message(RG_M_RESULT, s);
 	m.txn = l->deferral_txn = s->txn;

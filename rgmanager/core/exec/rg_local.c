@@ -67,6 +67,7 @@ static void steer(struct rg *rg, struct rg_svc *s)
 			op->txn = s->txn;
 		return;
 	}
+	rg_change_end_hung_start(rg, s);
 	if (op->kind == RG_OP_START && !asked && !emergency(rg) && s->state == RG_STARTING && s->owner == rg->self &&
 		op->txn == s->txn)
 		return;

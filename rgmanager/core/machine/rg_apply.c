@@ -142,7 +142,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		rg_set_hides_data(&rg->cluster, s, *m->why && rg_obstacle_at(s, s->owner, RG_DATA_IN_USE) ? s->owner : 0);
 		break;
 	case RG_O_DEFERRED:
-		s->deferred = m->number && rg_has(&rg->cluster, RG_F_ANSWERS);
+		s->deferred = m->number;
 		s->local->deferral_txn = 0;
 		break;
 	case RG_O_CONF_RESTART:
@@ -179,7 +179,7 @@ static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *
 		rg->stats.stale_results++;
 		return;
 	}
-	if (s->state == RG_STARTED)
+	if (s->state == RG_STARTED || (s->state == RG_STARTING && m->code == RG_O_CONF_RESTART && rg_has(&rg->cluster, RG_F_ANSWERS)))
 		result_while_started(rg, s, m);
 	else if (s->state == RG_STARTING && m->code == RG_O_STARTED)
 		started(rg, s, m);

@@ -36,6 +36,7 @@ struct rg_op {
 	uint64_t again_ms; /* ... and not before this time */
 	uint64_t child; /* id of the program that runs, 0 = none */
 	uint64_t ran_ms; /* since then */
+	uint64_t compare_ms; /* a start that hangs is not compared with cluster.conf again before this time */
 	uint64_t txn; /* of the transition that asked for it; 0 = nobody waits for the result */
 	struct rg_plan plan;
 	unsigned at;
@@ -55,6 +56,7 @@ struct rg_op {
 	uint64_t begun_ms;
 };
 
+#define RG_HUNG_START_MS 30000u
 #define RG_MAX_TOLD_TREES 64 /* in one heartbeat */
 #define RG_MAX_TOLD_RESOURCES 64 /* of one service */
 

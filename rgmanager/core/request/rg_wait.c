@@ -5,7 +5,6 @@
 #include "rg_request_priv.h"
 
 #define REMEDY_STEPS_MAX 8 /* services that one remedy follows */
-#define HUNG_START_MS 30000u
 
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
 {
@@ -205,12 +204,11 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 	}
 }
 
-/* A start within a running service also holds up the next update, which may be its correction. */
 static void remedy_of_slow_agent(const struct rg_svc *s, struct clu_remedy *remedy)
 {
 	if (s->state == RG_STARTING) {
 		clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
-	} else if (s->state == RG_STARTED && s->local->slow.is_start && s->local->slow.ran_ms >= HUNG_START_MS) {
+	} else if (s->state == RG_STARTED && s->local->slow.is_start && s->local->slow.ran_ms >= RG_HUNG_START_MS) {
 		clu_buf_str(&remedy->text, "if that start hangs, remove the cause, then ");
 		clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
 		clu_buf_str(&remedy->text, ", then ");

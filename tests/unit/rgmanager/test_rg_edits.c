@@ -606,9 +606,9 @@ static void a_disk_stays_under_a_frozen_follower(void **state)
 
 #define FOLLOWER "<service name='b' with='a'>" APP "</service>"
 
-static void every_member_shows_an_update_that_waits_for_a_frozen_follower(void **state)
+static void defer_for_follower(uint32_t protocol)
 {
-	struct world *w = running(CONF("1", ON_1(DISK) FOLLOWER), RG_PROTO_MAX);
+	struct world *w = running(CONF("1", ON_1(DISK) FOLLOWER), protocol);
 
 	assert_int_equal(ask(w, "freeze", B), RG_ESUCCESS);
 	w_config(w, CONF("2", ON_1(LOGS) FOLLOWER));
@@ -626,6 +626,12 @@ static void every_member_shows_an_update_that_waits_for_a_frozen_follower(void *
 	assert_true(w_active(w, 1, "fs:logs"));
 	assert_false(w_told(w, 2, A)->deferred);
 	w_free(w);
+}
+
+static void every_member_shows_an_update_that_waits_for_a_frozen_follower(void **state)
+{
+	defer_for_follower(RG_PROTO_MAX);
+	defer_for_follower(RG_PROTO_MIN);
 }
 
 static void a_follower_that_gets_the_disk_stops_before_the_unmount(void **state)

@@ -249,6 +249,35 @@ static void a_start_that_hangs_after_an_update_has_a_remedy(void **state)
 	w_free(w);
 }
 
+#define WEB_WITH(version, resources) HEAD(version) DOMAINS "<service name='web' domain='d'>" resources "</service>" TAIL
+
+static void a_correction_ends_a_start_that_hangs(void **state)
+{
+	for (int in_place = 0; in_place < 2; in_place++) {
+		struct world *w = w_new(in_place ? WEB_WITH("1", "") : HEAD("1") DOMAINS TAIL);
+
+		w_boot_all(w, 3);
+		w->hold_children = true;
+		w_config(w, WEB_WITH("2", "<script name='web' file='/typo'/>"));
+		while (strcmp(w->child[0].op, "start") != 0 || strcmp(w->child[0].key, "script:web") != 0)
+			w_end_child(w);
+		w_config(w, WEB_WITH("3", "<script name='web' file='/w'/>"));
+		w_time(w, 20000);
+		w_config(w, WEB_WITH("4", "<script name='web' file='/typo'/><script name='other' file='/o'/>"));
+		w_time(w, 40000);
+		w_expect(w, WEB, in_place ? RG_STARTED : RG_STARTING, 1);
+
+		w_config(w, WEB_WITH("5", "<script name='web' file='/w'/>"));
+		w_time(w, 15000);
+		w_expect(w, WEB, RG_STOPPING, 1);
+		w->hold_children = false;
+		w_time(w, 1000);
+		w_expect(w, WEB, RG_STARTED, 1);
+		assert_true(w_active(w, 1, "script:web"));
+		w_free(w);
+	}
+}
+
 /* Which agent it is waited for, and for how long, is known on every node. */
 static void a_stop_that_hangs_is_named_everywhere(void **state)
 {
@@ -640,6 +669,7 @@ int main(void)
 		cmocka_unit_test(frozen_is_left_alone),
 		cmocka_unit_test(a_stop_that_hangs_is_named_everywhere),
 		cmocka_unit_test(a_start_that_hangs_after_an_update_has_a_remedy),
+		cmocka_unit_test(a_correction_ends_a_start_that_hangs),
 		cmocka_unit_test(a_slow_start_that_has_ended_does_not_explain_a_stop),
 		cmocka_unit_test(a_slow_restart_in_place_is_named_everywhere),
 		cmocka_unit_test(a_started_service_waits_for_no_past_start_and_no_check),

@@ -88,10 +88,13 @@ class Switch:
         self.nft("table bridge lab\ndelete table bridge lab\n")
 
     def lose(self, percent, networks=(PUBLIC, PRIVATE)):
-        """Lose PERCENT of the frames to each node on NETWORKS, by chance."""
+        """Lose PERCENT of the frames to each node on NETWORKS, by chance.
+
+        ARP is spared. The kernel repeats it once a second, so a few lost frames would cut a node off for seconds.
+        """
         # nft knows a wildcard only at the end of a name.
         cables = ", ".join('"n%dr%d"' % (k, r) for k in range(1, MAX_NODES + 1) for r in networks)
-        rules = "    oifname { %s } numgen random mod 100 < %d drop\n" % (cables, percent)
+        rules = "    oifname { %s } ether type != arp numgen random mod 100 < %d drop\n" % (cables, percent)
         self.nft("table bridge lab\ndelete table bridge lab\ntable bridge lab {\n  chain forward {\n"
                  "    type filter hook forward priority 0\n    policy accept\n%s  }\n}\n" % rules)
 

@@ -26,6 +26,7 @@ json_t *query_release(const json_t *arguments);
 /*
  * services, may_be_active: what would keep these services of the draft from starting here.
  * added: resources (TYPE:NAME) for which a taken port counts in spite of may_be_active.
+ * validate: resources whose agent is asked too, if they are mounts.
  * locate: instead, "resources" says of each one (TYPE:NAME) that may run here whether it is "active", "idle" or "unknown".
  * Without `services`, that covers all.
  */

@@ -4,15 +4,19 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "clu_capture.h"
 #include "clu_finding.h"
 #include "clu_path.h"
 #include "query.h"
+#include "rg_agent_env.h"
 #include "rg_agents.h"
 #include "rg_lvs.h"
 #include "rg_require.h"
 
 #define PREFLIGHT_S 20
+#define AGENT_ERROR "<err> " /* agent_shell.sh */
 
 struct probe {
 	const json_t *arguments;
@@ -53,14 +57,45 @@ static bool may_run(const struct probe *p, const struct rg_policy *service)
 	return !domain || !domain->restricted;
 }
 
+/* A probe must change nothing. That is certain only for the validation of Hawser's own agent for mounts. */
+static void validate(struct probe *p, const char *service, const struct rg_inst *i)
+{
+	const char *argv[RG_AGENT_ARGV], *libexec = clu_path(CLU_PATH_LIBEXEC), *reason;
+	const int action = rg_inst_action(i, "validate-all");
+	struct clu_buf said = CLU_BUF_INIT;
+	struct rg_agent_env env;
+	char **own = environ;
+	int code;
+
+	if (i->type->kind != CLU_RES_MOUNT || action < 0 || rg_is_ocf_element(i) || !i->meta->path ||
+		strncmp(i->meta->path, libexec, strlen(libexec)) != 0 ||
+		rg_agent_env_fill(&env, NULL, i, &i->actions[action], 0) < 0)
+		return;
+	rg_agent_argv(i, &i->actions[action], NULL, argv);
+	environ = env.list;
+	code = clu_capture(argv, PREFLIGHT_S, NULL, &said);
+	environ = own;
+	reason = strstr(clu_buf_text(&said), AGENT_ERROR);
+	if (code > 0 && reason) {
+		reason += strlen(AGENT_ERROR);
+		report(p, true, service, task_format("%.*s", (int)strcspn(reason, "\n"), reason),
+			"until then the service runs on as it is");
+	}
+	rg_agent_env_done(&env);
+}
+
 static void require(struct probe *p, const struct rg_policy *service, const struct rg_registry *agents)
 {
 	struct clu_buf of_validator = CLU_BUF_INIT;
 	struct rg_gaps gaps = { .n_agents = 0 };
 	struct rg_inst *tree;
 
-	if (may_run(p, service) && rg_tree_build(service, agents, &tree, &of_validator, &gaps) == 0)
+	if (may_run(p, service) && rg_tree_build(service, agents, &tree, &of_validator, &gaps) == 0) {
 		rg_require_tree(&p->needs, service, tree, clu_path(CLU_PATH_LIBEXEC));
+		for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+			if (task_has(json_object_get(p->arguments, "validate"), i->key))
+				validate(p, service->name, i);
+	}
 	if (*gaps.agent)
 		report(p, true, service->name, gaps.agent, "install the agent");
 	rg_require_idle(&p->needs, service, may_run(p, service), false);
@@ -102,7 +137,8 @@ static void judge(struct probe *p, const struct rg_requirement *q)
 
 	if ((is_active || q->answer == CLU_A_AT_BOOT) && task_flag(p->arguments, "may_be_active") && !needs_port)
 		return;
-	if (rg_requirement_fault(q, &why, &remedy))
+	/* A server that runs tells nothing about the draft. */
+	if (q->answer != CLU_A_LOOPBACK && rg_requirement_fault(q, &why, &remedy))
 		report(p, is_active || (!q->uncertain && q->answer != CLU_A_AT_BOOT), q->svc, clu_buf_text(&why),
 			clu_buf_text(&remedy));
 }

@@ -12,15 +12,13 @@
 
 #define PROBE_S 2 /* for one node; after so long no further one is asked */
 
-static json_t *ask(const struct rehearse *x, const struct clu_conf_node *node, json_t *services, json_t *added)
+static json_t *new_arguments(const struct rehearse *x, const char *node)
 {
 	size_t len;
 	const char *xml = clu_conf_bytes(x->new, &len);
 
-	return review_ask(node->nodeid, "probe",
-		json_pack("{s:s%, s:s, s:O, s:O, s:b}", "xml", xml, len, "on", node->name, "services", services, "added", added,
-			"may_be_active", true),
-		PROBE_S);
+	return json_pack("{s:s%, s:s, s:[], s:[], s:[], s:b}", "xml", xml, len, "on", node, "services", "added", "validate",
+		"may_be_active", true);
 }
 
 static void add_answer(struct rehearse *x, const char *node, json_t *answer)
@@ -30,24 +28,33 @@ static void add_answer(struct rehearse *x, const char *node, json_t *answer)
 	if (!GET(answer, "findings") && review_expects_answers())
 		ccs_model_outcome(x->result, "note", "note",
 			"hawser-tasks on %s has not probed the new definitions, so they are taken to work there.", node);
-	EACH(f, GET(answer, "findings"))
-		if (text_is(f, "severity", "fault"))
-			ccs_model_outcome(x->result, "failover-cannot-run", "danger",
-				"The new definition of %s would be refused or fail on %s: %s; %s.",
-				text_of(GET(f, "about"), "service"), node, text_of(f, "cause"), text_of(f, "remedy"));
+	EACH(f, GET(answer, "findings")) {
+		const bool certain = text_is(f, "severity", "fault");
+
+		ccs_model_outcome(x->result, "failover-cannot-run", certain ? "danger" : "warning",
+			"The new definition of %s %s be refused or fail on %s: %s; %s.", text_of(GET(f, "about"), "service"),
+			certain ? "would" : "may", node, text_of(f, "cause"), text_of(f, "remedy"));
+	}
 	json_decref(answer);
 }
 
-/* If nothing stops, no port of a resource that starts can be the service's own. */
-static void list_service(const struct rg_effect *e, json_t *services, json_t *added)
+static void list_resources(const struct clu_buf *keys, json_t *list)
 {
-	json_array_append_new(services, json_string(e->pool));
-	for (const char *key = e->kind == RG_EFFECT_CHANGES && !e->stops.len ? clu_buf_text(&e->starts) : ""; *key;) {
+	for (const char *key = clu_buf_text(keys); *key;) {
 		size_t len = strcspn(key, ",");
 
-		json_array_append_new(added, json_stringn(key, len));
+		json_array_append_new(list, json_stringn(key, len));
 		key += len + strspn(key + len, ", ");
 	}
+}
+
+/* If nothing stops, no port of a resource that starts can be the service's own. */
+static void list_service(const struct rg_effect *e, json_t *arguments)
+{
+	json_array_append_new(json_object_get(arguments, "services"), json_string(e->pool));
+	list_resources(e->kind == RG_EFFECT_CHANGES && !e->stops.len ? &e->starts : &e->adds_later,
+		json_object_get(arguments, "added"));
+	list_resources(&e->validates, json_object_get(arguments, "validate"));
 }
 
 void rehearse_probe(struct rehearse *x, const struct rg_rehearsal *r)
@@ -57,15 +64,15 @@ void rehearse_probe(struct rehearse *x, const struct rg_rehearsal *r)
 	unsigned n = clu_conf_nodes(x->new, nodes, RG_MAX_NODES);
 
 	for (const struct clu_conf_node *node = nodes; node < nodes + n; node++) {
-		json_t *services = json_array(), *added = json_array();
+		const bool in_time = clu_clock_ms(CLOCK_MONOTONIC) < until_ms;
+		json_t *arguments = new_arguments(x, node->name);
 
 		for (struct rg_effect *const *e = r->list; e < r->list + r->n; e++)
 			if ((*e)->to == node->nodeid && rehearse_redefines(x, *e))
-				list_service(*e, services, added);
-		if (json_array_size(services))
+				list_service(*e, arguments);
+		if (json_array_size(GET(arguments, "services")))
 			add_answer(x, node->name,
-				clu_clock_ms(CLOCK_MONOTONIC) < until_ms ? ask(x, node, services, added) : NULL);
-		json_decref(services);
-		json_decref(added);
+				in_time ? review_ask(node->nodeid, "probe", json_incref(arguments), PROBE_S) : NULL);
+		json_decref(arguments);
 	}
 }

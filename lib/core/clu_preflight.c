@@ -32,6 +32,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_BOOT_UNIT] = "unit",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
 		[CLU_Q_PORTS] = "configuration",
+		[CLU_Q_REACHABLE] = "server",
 		[CLU_Q_IDLE_DEVICE] = "file system on",
 		[CLU_Q_IDLE_ADDRESS] = "address",
 		[CLU_Q_IDLE_VOLUME] = "volume",
@@ -111,6 +112,8 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
 		{ CLU_A_ACTIVE, "is active outside of the cluster's control",
 			"stop, unmount or remove it by hand, and keep it from starting by itself" },
+		{ CLU_A_LOOPBACK, "starts before its address, and listens only on localhost",
+			"in cluster.conf, move the address out of the server, and put it before it" },
 		{ CLU_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 

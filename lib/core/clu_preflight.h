@@ -31,6 +31,7 @@ enum clu_question {
 	CLU_Q_UNIT = 's',
 	CLU_Q_DAEMON = 'n', /* of the suite: it runs */
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
+	CLU_Q_REACHABLE = 'l', /* the cgroup of a server: if that runs here, it listens on more than the loopback device */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
 	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */
@@ -74,6 +75,7 @@ enum clu_answer {
 	CLU_A_ACTIVE = 'a',
 	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */
 	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
+	CLU_A_LOOPBACK = 'l',
 	CLU_A_AT_BOOT = 'b',
 	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };

@@ -61,6 +61,8 @@ void rg_rehearsal_free(struct rg_rehearsal *r)
 		clu_buf_free(&r->list[i]->stops);
 		clu_buf_free(&r->list[i]->starts);
 		clu_buf_free(&r->list[i]->reconfigures);
+		clu_buf_free(&r->list[i]->validates);
+		clu_buf_free(&r->list[i]->adds_later);
 		free(r->list[i]);
 	}
 	free(r->list);
@@ -110,19 +112,25 @@ static void see_note(void *ctx, const struct clu_action *a)
 		clu_buf_str(&e->why, a->u.note.why);
 }
 
+static void list_step(struct clu_buf *list, const struct rg_step *st)
+{
+	clu_buf_printf(list, "%s%s", list->len ? ", " : "", st->inst->key);
+}
+
 /* The reconfiguration of a service itself only hands its agent the new policy. */
 static void see_agent(void *ctx, const struct rg_svc *s, const struct rg_step *st)
 {
-	struct rg_effect *e = s->local->op.kind == RG_OP_DELTA && st->inst->parent ? effect_of(ctx, s->name) : NULL;
-	struct clu_buf *list;
+	const bool changes = s->local->op.kind == RG_OP_DELTA || s->local->op.kind == RG_OP_VALIDATE;
+	struct rg_effect *e = changes && st->inst->parent ? effect_of(ctx, s->name) : NULL;
 
 	if (!e)
 		return;
-	if (st->kind == RG_STEP_STOP)
-		list = &e->stops;
+	if (st->kind == RG_STEP_VALIDATE)
+		list_step(&e->validates, st);
+	else if (st->kind == RG_STEP_STOP)
+		list_step(&e->stops, st);
 	else
-		list = st->kind == RG_STEP_START ? &e->starts : &e->reconfigures;
-	clu_buf_printf(list, "%s%s", list->len ? ", " : "", st->inst->key);
+		list_step(st->kind == RG_STEP_START ? &e->starts : &e->reconfigures, st);
 }
 
 /* ---- before and after ---- */
@@ -185,6 +193,22 @@ static bool keeps_former_definition(const struct rg_svc *s)
 	rg_plan_free(&down);
 	rg_plan_free(&up);
 	return differs;
+}
+
+static void add_later_steps(const struct rg_local *l, struct rg_effect *e)
+{
+	struct rg_plan down = { 0 }, up = { 0 }, validation = { 0 };
+
+	rg_plan_validation(&validation, l->tree, l->next);
+	for (unsigned i = 0; i < validation.n; i++)
+		list_step(&e->validates, &validation.steps[i]);
+	(void)rg_delta(l->tree, l->next, &down, &up);
+	for (unsigned i = 0; i < up.n && !down.n; i++)
+		if (up.steps[i].kind == RG_STEP_START)
+			list_step(&e->adds_later, &up.steps[i]);
+	rg_plan_free(&validation);
+	rg_plan_free(&down);
+	rg_plan_free(&up);
 }
 
 static void add_wait(struct rg *rg, const struct rg_svc *s, struct rg_effect *e)
@@ -252,7 +276,10 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 		note_pool(e, s);
 		if (s && e->kind != RG_EFFECT_NONE && (!e->to || e->kind == RG_EFFECT_WAITS))
 			add_wait(rg, s, e);
-		if (e->why.error || e->stops.error || e->starts.error || e->reconfigures.error)
+		if (s && e->kind == RG_EFFECT_WAITS && s->local->tree && s->local->next)
+			add_later_steps(s->local, e);
+		if (e->why.error || e->stops.error || e->starts.error || e->reconfigures.error || e->validates.error ||
+			e->adds_later.error)
 			r->error = -ENOMEM;
 	}
 }

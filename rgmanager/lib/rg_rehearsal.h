@@ -31,6 +31,8 @@ struct rg_effect {
 	enum rg_state state; /* after */
 	struct clu_buf why;
 	struct clu_buf stops, starts, reconfigures; /* resources of a running service, with ", " between */
+	struct clu_buf validates; /* likewise: its owner asks these first, now or after a wait */
+	struct clu_buf adds_later; /* likewise: these start after the wait, and nothing stops */
 	bool ends_deferral; /* it also takes an earlier update, which a freeze has deferred; `kind` does not cover that */
 	bool needs_primary; /* it waits for an operator to name one */
 	bool varies; /* the effect depends on which agent ends first */

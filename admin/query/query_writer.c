@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "mount_hidden.h"
+#include "mount_readers.h"
 #include "mount_table.h"
 #include "query.h"
 
@@ -38,7 +39,7 @@ json_t *query_writer(const json_t *arguments)
 		   (mount_table_top(&mounts, real) != NULL) == task_flag(arguments, "mounted") &&
 		   !any_leads_to(json_object_get(arguments, "unless"), real);
 	if (examined)
-		r = mount_hidden_writer_outside(real, cgroups);
+		r = mount_hidden_writer_outside(real, cgroups, task_flag(arguments, "mounted") ? mount_is_served_by : NULL);
 	mount_table_free(&mounts);
 	if (r < 0)
 		return task_error(502, "%s could not be examined: %s", folder, strerror(-r));

@@ -141,10 +141,10 @@ static bool is_in_cgroup(const struct process *p, const char *const *names)
 
 pid_t mount_hidden_writer(const char *dir)
 {
-	return mount_hidden_writer_outside(dir, (const char *[]){ NULL });
+	return mount_hidden_writer_outside(dir, (const char *[]){ NULL }, NULL);
 }
 
-pid_t mount_hidden_writer_outside(const char *dir, const char *const *cgroups)
+pid_t mount_hidden_writer_outside(const char *dir, const char *const *cgroups, bool (*also)(pid_t pid, const char *dir))
 {
 	pid_t found = 0;
 	DIR *proc;
@@ -160,7 +160,7 @@ pid_t mount_hidden_writer_outside(const char *dir, const char *const *cgroups)
 		p.fd = p.pid > 0 ? openat(dirfd(proc), e->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 		if (p.fd < 0)
 			continue;
-		if (keeps_data_in(&p, dir) && !is_in_cgroup(&p, cgroups))
+		if ((keeps_data_in(&p, dir) || (also && also(p.pid, dir))) && !is_in_cgroup(&p, cgroups))
 			found = p.pid;
 		close(p.fd);
 	}

@@ -28,6 +28,8 @@ struct scan {
 	unsigned skipped; /* open sections that do not count */
 	unsigned long port; /* of a server that has only one; the last setting counts */
 	bool incomplete; /* a file that could not be read may set that port */
+	const char *dir; /* of preflight_serves_from(), or NULL */
+	bool uses_dir;
 };
 
 struct format {
@@ -109,6 +111,38 @@ static void web_statement(struct scan *s, const char *word, const char *value, c
 		snprintf(s->root, sizeof(s->root), "%s", value);
 }
 
+static bool is_within(const char *path, const char *dir)
+{
+	return !strncmp(path, dir, strlen(dir)) && strchr("/", path[strlen(dir)]);
+}
+
+/* Of a path with a variable, the folder before it counts. */
+static void note_pages(struct scan *s, const char *name)
+{
+	char fixed[PATH_MAX], path[PATH_MAX];
+	size_t len = strcspn(name, BLANKS "$%");
+
+	if (*name != '/')
+		return;
+	snprintf(fixed, sizeof(fixed), "%.*s", (int)len, name);
+	if (name[len] == '$' || name[len] == '%')
+		*strrchr(fixed, '/') = '\0';
+	if (preflight_file(fixed, path) == CLU_A_PRESENT)
+		s->uses_dir |= is_within(path, s->dir) || is_within(s->dir, path);
+}
+
+/* Conditions count as met: Debian has its TLS sites inside of <IfModule>. Apache's aliases name the URL first. */
+static void pages_statement(struct scan *s, const char *word, const char *value, const char *rest)
+{
+	rest += strspn(rest, BLANKS);
+	if (is(word, "root") || strcasestr(word, "DocumentRoot"))
+		note_pages(s, value);
+	else if (strcasestr(word, "alias"))
+		note_pages(s, *rest ? rest : value);
+	else if (*word != '<')
+		web_statement(s, word, value, rest);
+}
+
 static void haproxy_statement(struct scan *s, const char *word, const char *value, const char *rest)
 {
 	if (is(word, ".if"))
@@ -180,6 +214,7 @@ static void scan_file(struct scan *s, const char *name)
 		lines = text.data;
 	else
 		s->incomplete = true;
+	s->uses_dir |= lines && s->dir && is_within(path, s->dir);
 	s->depth++;
 	while (lines)
 		scan_line(s, strsep(&lines, "\n"));
@@ -236,14 +271,28 @@ static void read_tomcat(const char *base, struct preflight_listen *ret)
 	clu_buf_free(&faults);
 }
 
+static void scan_main_file(struct scan *s, const char *file)
+{
+	snprintf(s->root, sizeof(s->root), "%.*s", (int)(strrchr(file, '/') - file), file);
+	scan_file(s, file);
+}
+
+bool preflight_serves_from(const char *file, const char *dir)
+{
+	static const struct format pages = { .statement = pages_statement, .ends = ";{}" };
+	struct preflight_listen unused = { 0 };
+	struct scan s = { &pages, &unused, .dir = dir };
+
+	scan_main_file(&s, file);
+	return s.uses_dir;
+}
+
 static void read_statements(const struct format *format, const char *file, const char *options, struct preflight_listen *ret)
 {
 	struct scan s = { format, ret, .port = format->port, .incomplete = !file };
 
-	if (file) {
-		snprintf(s.root, sizeof(s.root), "%.*s", (int)(strrchr(file, '/') - file), file);
-		scan_file(&s, file);
-	}
+	if (file)
+		scan_main_file(&s, file);
 	scan_options(&s, options);
 	if (!s.incomplete)
 		add(ret, s.port, false);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The TCP ports on which a server would listen for IPv4, by its configuration and its options. */
+/* Reads a server's configuration and options: the TCP ports on which it would listen for IPv4, and the folders that it serves. */
 #ifndef PREFLIGHT_LISTEN_H
 #define PREFLIGHT_LISTEN_H
 
@@ -19,5 +19,8 @@ struct preflight_listen {
 
 /* file: NULL if it is missing, or on a disk of a service. */
 void preflight_listen_read(const char *server, const char *file, const char *options, struct preflight_listen *ret);
+
+/* file: the full path of the configuration of nginx or Apache. Are pages, or a part of that configuration, in dir? */
+bool preflight_serves_from(const char *file, const char *dir);
 
 #endif

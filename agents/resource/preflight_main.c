@@ -381,6 +381,8 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return clu_running(arguments[0]) ? CLU_A_PRESENT : CLU_A_NOT_RUNNING;
 	case CLU_Q_PORTS:
 		return preflight_ports(arguments, digest, detail);
+	case CLU_Q_REACHABLE:
+		return preflight_reachable(arguments[0]);
 	case CLU_Q_BOOT_UNIT:
 		return preflight_boot_unit(arguments[0], detail);
 	case CLU_Q_BOOT_GUEST:

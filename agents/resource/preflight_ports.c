@@ -134,3 +134,35 @@ enum clu_answer preflight_ports(const char *const *arguments, uint32_t *taken, c
 		}
 	return found == CLU_A_PRESENT ? CLU_A_PRESENT : CLU_A_UNKNOWN;
 }
+
+static bool is_loopback(const char *place)
+{
+	return !strncmp(place, "127.", strlen("127.")) || strstr(place, "[::1]");
+}
+
+static bool listens_in_cgroup(const char *line, const char *cgroup)
+{
+	const char *pid = strstr(line, ",pid=");
+	char path[64], end[PATH_MAX];
+
+	if (!pid)
+		return false;
+	snprintf(path, sizeof(path), "/proc/%ld/cgroup", atol(pid + strlen(",pid=")));
+	snprintf(end, sizeof(end), "/%s\n", cgroup);
+	return file_has(path, end);
+}
+
+enum clu_answer preflight_reachable(const char *cgroup)
+{
+	char *copy = strdup(sockets(true)), *lines = copy, place[64];
+	enum clu_answer answer = CLU_A_UNKNOWN;
+
+	while (lines && answer != CLU_A_PRESENT) {
+		const char *line = strsep(&lines, "\n");
+
+		if (sscanf(line, "%*s %*s %*s %63s", place) == 1 && listens_in_cgroup(line, cgroup))
+			answer = is_loopback(place) ? CLU_A_LOOPBACK : CLU_A_PRESENT;
+	}
+	free(copy);
+	return answer;
+}

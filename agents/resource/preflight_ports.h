@@ -7,5 +7,6 @@
 
 /* arguments: those of CLU_Q_PORTS, ended by NULL. With CLU_A_PORT_TAKEN, detail names the other program. */
 enum clu_answer preflight_ports(const char *const *arguments, uint32_t *taken, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_reachable(const char *cgroup);
 
 #endif

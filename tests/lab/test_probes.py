@@ -328,6 +328,13 @@ def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(clu
     n2.write("/var/web.xml", n1.read("/var/s.xml").replace(DISK, DISK + NGINX))
     wait_for(lambda: "listens on port 80" in sh(n2, "ccs_tool put --dry-run /var/web.xml"), "the warning")
     sh(n1, "mkdir /run/bin; ln -s /bin/false /run/bin/mount.xfs; mount --bind /run/bin /usr/local/sbin")
+    n2.write("/var/xfs.xml", n1.read("/var/s.xml").replace("ext4", "xfs"))
+    wait_for(lambda: "holds ext4, not xfs" in sh(n2, "ccs_tool put --dry-run /var/xfs.xml"), "the wrong type")
+    n2.write("/var/typo.xml", n2.read("/var/web.xml").replace(NGINX, NGINX + '<systemd name="x" unit="typo"/>'))
+    wait_for(lambda: "the unit typo is missing" in sh(n2, "ccs_tool put --dry-run /var/typo.xml"), "the second unit")
+    sh(n1, "clusvcadm -Z s")
+    wait_for(lambda: "listens on port 80" in sh(n2, "ccs_tool put --dry-run /var/web.xml"), "the deferred start")
+    sh(n1, "clusvcadm -U s")
     done = put(n1, DISK.replace("ext4", "xfs"))
     assert "holds ext4, not xfs" in done.out + done.err and is_mounted(n1, "/var/my-data"), done
 
@@ -339,3 +346,30 @@ def test_a_database_keeps_the_address_that_it_listens_on(cluster):
     done = put(n1, database % ("", IP), 'autostart="0"')
     assert done.code and "would then no longer listen there" in done.err, done
     assert put(n1, database % ('postmaster_options="-c listen_addresses=*"', IP), 'autostart="0"').code == 0
+
+
+def test_a_new_database_that_no_client_can_reach_is_a_problem(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in n1, n2:
+        sh(node, "rm -rf /etc/postgresql/*")
+        lab_postgres.create(node)
+    database = '<postgresql name="db" config_file="%s" %%s>%%s</postgresql>' % lab_postgres.CONFIG
+    assert put(n1, database % ("", IP)).code == 0
+    wait_for(lambda: "listens only on localhost" in " ".join(n2.run("clustat", "--problems").out.split()), "it")
+    assert put(n1, IP + database % ("", "")).code == 0
+    assert "localhost" not in problems(n2)
+    assert put(n1, database % ('postmaster_options="-c listen_addresses=*"', IP)).code == 0
+    assert "localhost" not in problems(n2)
+
+
+@pytest.mark.parametrize("server", [NGINX, '<nginx name="web"/>', '<apache name="web"/>'])
+def test_a_web_server_keeps_the_disk_with_its_pages(cluster, server):
+    n1, n2 = cluster.lab.nodes
+    for node in n1, n2:
+        sh(node, "mkdir -p /var/log/nginx /var/lib/nginx /var/log/apache2 /var/www/html")
+    assert put(n1, DISK + server).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    sh(n1, "mkdir /var/my-data/html; rm -r /var/www/html; ln -s /var/my-data/html /var/www/html")
+    assert "would lose the disk in /var/my-data, where process" in put(n2, server).err
+    sh(n1, "rm /var/www/html; mkdir /var/www/html")
+    assert put(n2, server).code == 0 and not is_mounted(n1, "/var/my-data")

@@ -385,7 +385,7 @@ static bool is_needless(const struct fdom *d, const struct fdom_run *r)
 	return n->v.report == FDOM_REPORT_RESTARTED || (n->v.report == FDOM_REPORT_STOPPED && n->v.reason != FDOM_R_REQUEST);
 }
 
-/* The agent's "off" may be under way. No other node would switch the victim on again, or know that it is about to lose its power. */
+/* The agent's "off" may be under way. No other node would switch the victim on again, or expect its loss. */
 static bool delays_leave(const struct fdom *d, struct fdom_run *r)
 {
 	if (!r->leave_ms)

@@ -134,6 +134,22 @@ void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const
 	r->error = r->context.error ? r->context.error : r->error;
 }
 
+/* A server cannot bind an address that it contains. That is no fault if another program of the service may use the address. */
+static void require_reachable(const struct walk *w, struct rg_inst *root)
+{
+	bool contains_address = false;
+	struct rg_requirement *q;
+
+	for (struct rg_inst *i = root->child; i; i = rg_inst_walk(root, i)) {
+		if (i != w->inst && !i->address && !clu_res_is_storage(&(struct clu_res){ .type = i->type }))
+			return;
+		contains_address |= i->address && i->parent == w->inst;
+	}
+	q = contains_address && !strpbrk(w->inst->key, "\t\n") ? add(w, CLU_Q_REACHABLE, w->inst->key) : NULL;
+	if (q)
+		q->uncertain = true;
+}
+
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec)
 {
 	struct walk w = { .all = r, .svc = p->name, .after_volumes = r->has_volumes && (p->depend.first || p->with.first) };
@@ -147,6 +163,8 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	for (unsigned i = 0; i < order.n; i++) {
 		w.inst = order.steps[i].inst;
 		require_resource(&w, libexec);
+		if (w.inst->type->kind == CLU_RES_SERVER && !p->followed)
+			require_reachable(&w, root);
 		w.after_anything |= may_do_anything(w.inst, libexec);
 		w.after_volumes |= w.after_anything || w.inst->type->kind == CLU_RES_VOLUME;
 	}

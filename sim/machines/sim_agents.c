@@ -385,6 +385,8 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	} else if (strcmp(op, "migrate") == 0) {
 		end->migrate_to = named(w, run->argv[2]);
 		end->exit_code = end->migrate_to ? end->exit_code : 1;
+	} else if (luck == LUCK_GOOD && strcmp(op, "recover") == 0 && type && strcmp(type, "service") == 0) {
+		w->observer->resource(w, node, end->resource, true);
 	} else if (luck == LUCK_GOOD) {
 		end->exit_code = sim_resource_active(w, node, end->resource) ? 0 : 7;
 	}

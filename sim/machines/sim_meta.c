@@ -21,8 +21,9 @@ static const char *const metadata[] = {
 	"<parameter name=\"autostart\" reconfig=\"1\"/><parameter name=\"recovery\" reconfig=\"1\"/>"
 	"<parameter name=\"exclusive\" reconfig=\"1\"/><parameter name=\"depend\"/>"
 	"<parameter name=\"nfslock\"/>"
-	"</parameters><actions><action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/></actions>"
-	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\"/>"
+	"</parameters><actions><action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/>"
+	"<action name=\"recover\" timeout=\"5\"/></actions>"
+	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\" only_with=\"nfslock\"/>"
 	"<child type=\"fs\" start=\"2\" stop=\"8\"/><child type=\"clusterfs\" start=\"2\"/>"
 	"<child type=\"ip\" start=\"3\" stop=\"7\"/><child type=\"script\" start=\"9\" stop=\"1\"/>"
 	"<child type=\"service\" forbid=\"1\"/></special></resource-agent>",

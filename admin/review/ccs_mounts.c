@@ -296,6 +296,8 @@ static bool loses_data(void *program, const struct rg_resource *mount)
 		c->old->name, folder, w.pid, node_name(c), p->key);
 	advise_stop(c);
 	clu_buf_printf(c->why, ", move the data, %sand repeat the update", c->frozen ? "unmount the disk, " : "");
+	if (!c->frozen)
+		clu_buf_printf(c->why, "; then run clusvcadm -e %s", p->next->name);
 	return true;
 }
 
@@ -339,7 +341,7 @@ static bool any_swaps_data(struct change *c, const Hawser__RgStatus *status)
 		const struct rg_policy *old = rg_rm_policy(c->old_rm, *s->instance_of ? s->instance_of : s->name);
 
 		c->frozen = s->flags & RG_FLAG_FROZEN;
-		swaps = old && s->state == RG_STARTED && swaps_data(c, old, s->owner);
+		swaps = old && (s->state == RG_STARTED || s->state == RG_STARTING) && swaps_data(c, old, s->owner);
 	}
 	for (unsigned i = 0; !status && i < c->old_rm->n_policies && !swaps; i++)
 		swaps = swaps_data(c, &c->old_rm->policies[i], 0);

@@ -3,6 +3,7 @@
 
 #include "mount_readers.h"
 
+#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,23 +15,31 @@
 
 static const struct server {
 	const char *program; /* how its command line begins, without the folder */
-	const char *option, *usual_file;
+	const char *file_option, *usual_file;
+	const char *usual_root; /* of relative paths; NULL: the folder of the file */
 } servers[] = {
-	{ "nginx: master process ", " -c ", "/etc/nginx/nginx.conf" },
-	{ "apache2 ", " -f ", "/etc/apache2/apache2.conf" },
-	{ "httpd ", " -f ", "/etc/httpd/conf/httpd.conf" },
+	{ "nginx: master process ", " -c ", "/etc/nginx/nginx.conf", NULL },
+	{ "apache2 ", " -f ", "/etc/apache2/apache2.conf", "/etc/apache2" },
+	{ "httpd ", " -f ", "/etc/httpd/conf/httpd.conf", "/etc/httpd" },
 };
+
+static void read_option(const char *command, const char *option, const char *otherwise, char ret[PATH_MAX])
+{
+	const char *found = strstr(command, option), *value = found ? found + strlen(option) : otherwise;
+
+	snprintf(ret, PATH_MAX, "%.*s", (int)strcspn(value, " "), value);
+}
 
 static bool serves(const struct server *s, const char *command, const char *dir)
 {
-	const char *slash = memrchr(command, '/', strcspn(command, " ")), *option = strstr(command, s->option);
-	const char *name = option ? option + strlen(s->option) : s->usual_file;
-	char file[PATH_MAX];
+	const char *slash = memrchr(command, '/', strcspn(command, " "));
+	char file[PATH_MAX], root[PATH_MAX];
 
-	if (strncmp(slash ? slash + 1 : command, s->program, strlen(s->program)) != 0 || *name != '/')
+	if (strncmp(slash ? slash + 1 : command, s->program, strlen(s->program)) != 0)
 		return false;
-	snprintf(file, sizeof(file), "%.*s", (int)strcspn(name, " "), name);
-	return preflight_serves_from(file, dir);
+	read_option(command, s->file_option, s->usual_file, file);
+	read_option(command, " -d ", s->usual_root ?: file, root);
+	return preflight_serves_from(file, s->usual_root ? root : dirname(root), dir);
 }
 
 bool mount_is_served_by(pid_t pid, const char *dir)

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* The process is nginx or Apache, and has pages or configuration in dir, a path without links. */
+/* The process is nginx or Apache, and its configuration needs something in dir, a path without links. */
 bool mount_is_served_by(pid_t pid, const char *dir);
 
 #endif

@@ -116,8 +116,22 @@ static bool is_within(const char *path, const char *dir)
 	return !strncmp(path, dir, strlen(dir)) && strchr("/", path[strlen(dir)]);
 }
 
-/* Of a path with a variable, the folder before it counts. */
-static void note_pages(struct scan *s, const char *name)
+static void note_links(struct scan *s, const char *folder)
+{
+	char link[2 * PATH_MAX], path[PATH_MAX];
+	DIR *d = opendir(folder);
+	const struct dirent *e;
+
+	for (unsigned n = 0; d && n < MAX_FILES && (e = readdir(d)); n++) {
+		snprintf(link, sizeof(link), "%s/%s", folder, e->d_name);
+		s->uses_dir |= e->d_type == DT_LNK && preflight_file(link, path) == CLU_A_PRESENT && is_within(path, s->dir);
+	}
+	if (d)
+		closedir(d);
+}
+
+/* Of a path with a variable, the folder before it counts. A folder with pages also serves the mounts and links in it. */
+static void note_path(struct scan *s, const char *name, bool has_pages)
 {
 	char fixed[PATH_MAX], path[PATH_MAX];
 	size_t len = strcspn(name, BLANKS "$%");
@@ -127,20 +141,27 @@ static void note_pages(struct scan *s, const char *name)
 	snprintf(fixed, sizeof(fixed), "%.*s", (int)len, name);
 	if (name[len] == '$' || name[len] == '%')
 		*strrchr(fixed, '/') = '\0';
-	if (preflight_file(fixed, path) == CLU_A_PRESENT)
-		s->uses_dir |= is_within(path, s->dir) || is_within(s->dir, path);
+	if (preflight_file(fixed, path) != CLU_A_PRESENT)
+		return;
+	s->uses_dir |= is_within(path, s->dir) || (has_pages && is_within(s->dir, path));
+	if (has_pages && !s->uses_dir)
+		note_links(s, path);
 }
 
-/* Conditions count as met: Debian has its TLS sites inside of <IfModule>. Apache's aliases name the URL first. */
-static void pages_statement(struct scan *s, const char *word, const char *value, const char *rest)
+/* Conditions count as met: Debian has its TLS sites inside of <IfModule>. Apache's aliases name a URL first. */
+static void paths_statement(struct scan *s, const char *word, const char *value, const char *rest)
 {
+	const bool is_alias = strcasestr(word, "alias");
+
+	if (*word == '<' || is(word, "location"))
+		return;
 	rest += strspn(rest, BLANKS);
-	if (is(word, "root") || strcasestr(word, "DocumentRoot"))
-		note_pages(s, value);
-	else if (strcasestr(word, "alias"))
-		note_pages(s, *rest ? rest : value);
-	else if (*word != '<')
-		web_statement(s, word, value, rest);
+	if (!is_alias || !*rest)
+		note_path(s, value, is_alias || is(word, "root") || strcasestr(word, "DocumentRoot"));
+	note_path(s, rest, is_alias);
+	web_statement(s, word, value, rest);
+	if (!strncasecmp(word, "include", strlen("include")) && !strchr(value, '*'))
+		include(s, value, "/*");
 }
 
 static void haproxy_statement(struct scan *s, const char *word, const char *value, const char *rest)
@@ -271,19 +292,14 @@ static void read_tomcat(const char *base, struct preflight_listen *ret)
 	clu_buf_free(&faults);
 }
 
-static void scan_main_file(struct scan *s, const char *file)
+bool preflight_serves_from(const char *file, const char *root, const char *dir)
 {
-	snprintf(s->root, sizeof(s->root), "%.*s", (int)(strrchr(file, '/') - file), file);
-	scan_file(s, file);
-}
-
-bool preflight_serves_from(const char *file, const char *dir)
-{
-	static const struct format pages = { .statement = pages_statement, .ends = ";{}" };
+	static const struct format paths = { .statement = paths_statement, .ends = ";{}" };
 	struct preflight_listen unused = { 0 };
-	struct scan s = { &pages, &unused, .dir = dir };
+	struct scan s = { &paths, &unused, .dir = dir };
 
-	scan_main_file(&s, file);
+	snprintf(s.root, sizeof(s.root), "%s", root);
+	scan_file(&s, file);
 	return s.uses_dir;
 }
 
@@ -291,8 +307,10 @@ static void read_statements(const struct format *format, const char *file, const
 {
 	struct scan s = { format, ret, .port = format->port, .incomplete = !file };
 
-	if (file)
-		scan_main_file(&s, file);
+	if (file) {
+		snprintf(s.root, sizeof(s.root), "%.*s", (int)(strrchr(file, '/') - file), file);
+		scan_file(&s, file);
+	}
 	scan_options(&s, options);
 	if (!s.incomplete)
 		add(ret, s.port, false);

@@ -20,7 +20,7 @@ struct preflight_listen {
 /* file: NULL if it is missing, or on a disk of a service. */
 void preflight_listen_read(const char *server, const char *file, const char *options, struct preflight_listen *ret);
 
-/* file: the full path of the configuration of nginx or Apache. Are pages, or a part of that configuration, in dir? */
-bool preflight_serves_from(const char *file, const char *dir);
+/* Does this configuration of nginx or Apache need anything in dir? root: the folder of its relative paths. */
+bool preflight_serves_from(const char *file, const char *root, const char *dir);
 
 #endif

@@ -143,13 +143,14 @@ static bool is_loopback(const char *place)
 static bool listens_in_cgroup(const char *line, const char *cgroup)
 {
 	const char *pid = strstr(line, ",pid=");
-	char path[64], end[PATH_MAX];
+	char path[64], end[PATH_MAX], unit[PATH_MAX];
 
 	if (!pid)
 		return false;
 	snprintf(path, sizeof(path), "/proc/%ld/cgroup", atol(pid + strlen(",pid=")));
 	snprintf(end, sizeof(end), "/%s\n", cgroup);
-	return file_has(path, end);
+	snprintf(unit, sizeof(unit), "/%s.service\n", cgroup);
+	return file_has(path, end) || file_has(path, unit);
 }
 
 enum clu_answer preflight_reachable(const char *cgroup)

@@ -31,7 +31,7 @@ enum clu_question {
 	CLU_Q_UNIT = 's',
 	CLU_Q_DAEMON = 'n', /* of the suite: it runs */
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
-	CLU_Q_REACHABLE = 'l', /* the cgroup of a server: if that runs here, it listens on more than the loopback device */
+	CLU_Q_REACHABLE = 'l', /* the cgroup or unit of a server: if it runs here, it listens on more than localhost */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
 	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */

@@ -56,14 +56,6 @@ struct rg *rg_free(struct rg *rg)
 	return NULL;
 }
 
-const char *rg_run_service(const struct rg *rg, uint64_t id)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg->cluster.svcs[i]->local->op.kind && rg->cluster.svcs[i]->local->op.child == id)
-			return rg->cluster.svcs[i]->name;
-	return NULL;
-}
-
 void rg_unstopped_services(const struct rg *rg, struct clu_buf *ret)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {

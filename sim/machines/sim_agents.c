@@ -264,7 +264,7 @@ static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run
 static void has_failed(struct sim_world *w, unsigned node, const struct clu_run *run, const char *name, const char *op)
 {
 	/* An <ocf> inherits no parameter, and after a rename the parameter has the former name. */
-	const char *service = w->identities ? rg_run_service(w->node[node].d[SIM_RGM].core, run->id) : NULL;
+	const char *service = w->identities ? sim_run_service(w->node[node].d[SIM_RGM].core, run->id) : NULL;
 	char root[SIM_RESOURCE_NAME_MAX];
 
 	w->observer->agent_failed(w, node, name, op);

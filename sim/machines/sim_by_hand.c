@@ -68,7 +68,7 @@ static bool is_by_hand(const struct sim_world *w, const char *resource)
 void sim_by_hand_agent(struct sim_world *w, unsigned node, const char *resource, uint64_t child, bool starts)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
-	const char *service = is_by_hand(w, resource) ? rg_run_service(rg, child) : NULL;
+	const char *service = is_by_hand(w, resource) ? sim_run_service(rg, child) : NULL;
 	const struct rg_svc *s = service ? rg_svc_find(&rg->cluster, service) : NULL;
 	bool here = node == w->by_hand.node, outside;
 

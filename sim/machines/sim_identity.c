@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "rg_member.h"
 #include "rg_tree.h"
 
 #define NOT_ON "not-on-"
@@ -81,4 +82,12 @@ bool sim_resource_exists(const struct sim_node *n, const char *name)
 	const char *lacking = strstr(name, NOT_ON);
 
 	return !strstr(name, "typo") && !(lacking && !strcmp(lacking + strlen(NOT_ON), n->name));
+}
+
+const char *sim_run_service(const struct rg *rg, uint64_t id)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->op.kind && rg->cluster.svcs[i]->local->op.child == id)
+			return rg->cluster.svcs[i]->name;
+	return NULL;
 }

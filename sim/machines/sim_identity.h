@@ -13,6 +13,7 @@
 
 #define SIM_RESOURCE_NAME_MAX 128
 
+struct rg;
 struct rg_inst;
 typedef const char *sim_param_fn(const void *ctx, const char *param); /* NULL: it has no value */
 
@@ -22,5 +23,6 @@ void sim_resource_name(const struct sim_world *w, const char *type, sim_param_fn
 	char ret[SIM_RESOURCE_NAME_MAX]);
 void sim_inst_name(const struct sim_world *w, const struct rg_inst *i, char ret[SIM_RESOURCE_NAME_MAX]);
 bool sim_resource_exists(const struct sim_node *n, const char *name);
+const char *sim_run_service(const struct rg *rg, uint64_t id); /* for which the agent with this id runs; NULL: none */
 
 #endif

@@ -6,6 +6,7 @@
 #include "clu_instances.h"
 #include "rg_core.h"
 #include "rg_machine.h"
+#include "sim_identity.h"
 #include "sim_rules.h"
 
 static const struct rg_cluster *cluster_of(const struct sim_world *w, unsigned node)
@@ -15,7 +16,7 @@ static const struct rg_cluster *cluster_of(const struct sim_world *w, unsigned n
 
 static const struct rg_svc *service_of_child(const struct sim_world *w, unsigned node, uint64_t child)
 {
-	const char *name = rg_run_service(w->node[node].d[SIM_RGM].core, child);
+	const char *name = sim_run_service(w->node[node].d[SIM_RGM].core, child);
 
 	return name ? rg_svc_find(cluster_of(w, node), name) : NULL;
 }

@@ -106,7 +106,7 @@ static void dependents_are_down(struct sim_world *w, const struct rg *rg, const 
 void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
-	const char *name = rg_run_service(rg, child);
+	const char *name = sim_run_service(rg, child);
 	const struct rg_svc *by = name ? rg_svc_find(&rg->cluster, name) : NULL;
 	const struct rg_op *op = by ? &by->local->op : NULL;
 

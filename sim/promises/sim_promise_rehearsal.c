@@ -14,6 +14,7 @@
 
 #include "clu_conf.h"
 #include "rg_rehearsal.h"
+#include "sim_identity.h"
 #include "sim_meta.h"
 #include "sim_rules.h"
 
@@ -172,7 +173,7 @@ void sim_rehearsal_agent(struct sim_world *w, unsigned node, const char *resourc
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
 	struct sim_rehearsal *x = rules_of(w)->rehearsal;
-	const char *service = x ? rg_run_service(rg, child) : NULL;
+	const char *service = x ? sim_run_service(rg, child) : NULL;
 	const struct rg_op *op = service ? &rg_svc_find(&rg->cluster, service)->local->op : NULL;
 	struct agent_run *r;
 

@@ -8,6 +8,7 @@
 #include "clu_instances.h"
 #include "rg_core.h"
 #include "rg_sim.h"
+#include "sim_identity.h"
 #include "sim_power.h"
 
 #define SAID_ATTEMPTS 3
@@ -394,7 +395,7 @@ static void tell_failed_stop(struct rgsim *s, unsigned node, const char *service
 static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
 {
 	const char *op = run->argv[1] ? run->argv[1] : "", *key = env_value(run, "OCF_RESOURCE_INSTANCE");
-	const char *service = rg_run_service(s->w->node[c->node].d[SIM_RGM].core, run->id);
+	const char *service = sim_run_service(s->w->node[c->node].d[SIM_RGM].core, run->id);
 	sim_nodes bit = SIM_BIT(c->node);
 	struct ending end = { 0 };
 	uint64_t took_us = s->opt.status_ms * 1000, bound_us = (uint64_t)run->deadline_ms * 1000;

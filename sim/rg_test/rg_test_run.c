@@ -118,9 +118,7 @@ int rg_test_run(struct rg_inst *i, const char *op, bool noop, const char *target
 	if (target)
 		return migrate(i, noop, target);
 	printf("%s %s...\n", check ? "Checking status of" : stop ? "Stopping" : "Starting", strchr(i->key, ':') + 1);
-	if (check)
-		rg_plan_order(&p, i);
-	else if (stop)
+	if (stop)
 		rg_plan_stop(&p, i);
 	else
 		rg_plan_start(&p, i);

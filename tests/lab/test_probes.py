@@ -361,15 +361,60 @@ def test_a_new_database_that_no_client_can_reach_is_a_problem(cluster):
     assert put(n1, database % ('postmaster_options="-c listen_addresses=*"', IP)).code == 0
     assert "localhost" not in problems(n2)
 
+    sh(n1, "pg_conftool set listen_addresses localhost,%s; systemctl daemon-reload" % lab_conf.VIP)
+    unit = '<systemd name="db" unit="postgresql@%s">%%s</systemd>' % lab_postgres.CLUSTER.replace("/", "-")
+    assert put(n1, unit % IP).code == 0
+    assert "listens only on localhost" in problems(n2)
+    assert put(n1, IP + unit % "").code == 0
+    assert lab_conf.VIP + ":5432" in sh(n1, "ss -ltn")
+
 
 @pytest.mark.parametrize("server", [NGINX, '<nginx name="web"/>', '<apache name="web"/>'])
 def test_a_web_server_keeps_the_disk_with_its_pages(cluster, server):
     n1, n2 = cluster.lab.nodes
     for node in n1, n2:
         sh(node, "mkdir -p /var/log/nginx /var/lib/nginx /var/log/apache2 /var/www/html")
-    assert put(n1, DISK + server).code == 0
+    assert put(n1, DISK + IP + server).code == 0
     cluster.wait_service("service:s", owner="n1")
-    sh(n1, "mkdir /var/my-data/html; rm -r /var/www/html; ln -s /var/my-data/html /var/www/html")
-    assert "would lose the disk in /var/my-data, where process" in put(n2, server).err
-    sh(n1, "rm /var/www/html; mkdir /var/www/html")
-    assert put(n2, server).code == 0 and not is_mounted(n1, "/var/my-data")
+    sh(n1, "mkdir /var/my-data/more; ln -s /var/my-data/more /var/www/html/")
+    assert "would lose the disk in /var/my-data, where process" in put(n2, IP + server).err
+    sh(n1, "rm /var/www/html/more")
+    if server == NGINX:
+        for line in "ssl_certificate /var/my-data/more;", "set $base /var/my-data; root $base/more;", "root /var;":
+            n1.write("/etc/nginx/conf.d/more.conf", "server { %s }" % line)
+            assert "would lose the disk" in put(n2, IP + server).err, line
+        sh(n1, "rm /etc/nginx/conf.d/more.conf")
+    assert put(n2, IP + server).code == 0 and not is_mounted(n1, "/var/my-data")
+
+
+def test_the_correction_of_a_hung_start_spares_the_rest_of_the_service(cluster):
+    n1, n2 = cluster.lab.nodes
+    units = '<systemd name="w" unit="writer"/><systemd name="a" unit="%s"/>'
+
+    def update(resources):
+        n2.write("/var/s.xml", '<service name="s" domain="routers">%s</service>' % resources)
+        return n2.run("ccs_tool", "put", "/var/s.xml", timeout=120)
+
+    def wait_for_hang():
+        wait_for(lambda: "activating" in n1.run("systemctl", "is-active", "hang").out, "the start")
+    for node in n1, n2:
+        node.write(UNITS + "writer.service", "[Service]\nStandardOutput=append:/var/my-data/rows\n" + SLEEPER)
+        node.write(UNITS + "hang.service", "[Service]\nType=forking\nTimeoutStartSec=900\n" + SLEEPER)
+        node.write(UNITS + "app.service", SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    update(DISK + units % "hang")
+    wait_for_hang()
+    assert "would lose the disk" in update(units % "app").err
+    update(DISK + units % "app")
+    cluster.wait_service("service:s", owner="n1", timeout=120)
+    writer = sh(n1, "systemctl show -p MainPID writer")
+
+    update(DISK + units % "hang")
+    wait_for_hang()
+    update(DISK + units % "typo")
+    wait_for(lambda: "rg.refused" in n1.log("rgmanager.log"), "the refusal", timeout=120)
+    sh(n1, "ccs_tool maintenance on")
+    update(DISK + units % "app")
+    n1.run("ccs_tool", "maintenance", "off", timeout=120)
+    wait_for(lambda: is_active(n1, "app"), "the correction", timeout=120)
+    assert sh(n1, "systemctl show -p MainPID writer") == writer

@@ -132,9 +132,12 @@ static bool starts_before(const struct rg_plan *order, const char *identity, con
 	return false;
 }
 
-/* A server listens on those addresses of its service that are up at its start. */
+/* A server listens on those addresses of its service that are up at its start. A unit may have missed one inside it. */
 static bool listens_elsewhere(const struct change *c, const struct rg_inst *server)
 {
+	for (const struct rg_inst *i = server->child; i && server->type->kind == CLU_RES_UNIT; i = i->next)
+		if (i->address && starts_before(&c->now, i->res_id, server->twin))
+			return true;
 	if (server->role || server->meta->processes != RG_PROCESSES_SERVER)
 		return false;
 	for (unsigned k = 0; k < c->now.n && c->now.steps[k].inst != server->twin; k++) {
@@ -279,8 +282,8 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	now->reconfig = d == RECONFIG_ONLY;
 	keep_state(old, now);
 	c.other_addresses = !has_addresses_of(old, now) || !has_addresses_of(now, old);
-	rg_plan_order(&c.old, old);
-	rg_plan_order(&c.now, now);
+	rg_plan_start(&c.old, old);
+	rg_plan_start(&c.now, now);
 	mark_changed(old, now, &c);
 	mark_later(old, &c.old);
 	walk(now, &any);
@@ -380,7 +383,7 @@ void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *
 	struct rg_plan order = { 0 };
 	bool lacks_address = false; /* a router has its own addresses, and what runs on needs no new one */
 
-	rg_plan_order(&order, now);
+	rg_plan_start(&order, now);
 	if (now->meta->only_with && compare(old, now) == DIFFERENT)
 		rg_plan_add(p, now, RG_STEP_VALIDATE, "validate-all");
 	for (unsigned k = now->role ? 0 : 1; k < order.n; k++) {

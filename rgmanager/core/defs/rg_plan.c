@@ -94,13 +94,6 @@ static void add_starts(struct rg_plan *p, struct rg_inst *i)
 	visit_type(p, i->child, NULL, false, add_starts);
 }
 
-static void add_checks(struct rg_plan *p, struct rg_inst *i)
-{
-	rg_plan_add(p, i, RG_STEP_CHECK, NULL);
-	visit_levels(p, i, false, add_checks);
-	visit_type(p, i->child, NULL, false, add_checks);
-}
-
 static void add_stops(struct rg_plan *p, struct rg_inst *i)
 {
 	visit_type(p, i->child, NULL, true, add_stops);
@@ -139,11 +132,6 @@ void rg_plan_start(struct rg_plan *p, struct rg_inst *i)
 	add_sorted(p, i, add_starts);
 }
 
-void rg_plan_order(struct rg_plan *p, struct rg_inst *i)
-{
-	add_sorted(p, i, add_checks);
-}
-
 void rg_plan_stop(struct rg_plan *p, struct rg_inst *i)
 {
 	add_sorted(p, i, add_stops);
@@ -157,7 +145,7 @@ int rg_plan_rank(struct rg_inst *root)
 
 	if (!root->child)
 		return 0;
-	add_checks(&by_level, root);
+	add_starts(&by_level, root);
 	order = by_level.error ? NULL : calloc(by_level.n, sizeof(*order));
 	r = order ? 0 : -ENOMEM;
 	for (unsigned k = 0; order && k < by_level.n; k++) {

@@ -137,6 +137,7 @@ void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const
 /* A server cannot bind an address that it contains. That is no fault if another program of the service may use the address. */
 static void require_reachable(const struct walk *w, struct rg_inst *root)
 {
+	const char *name = w->inst->type->kind == CLU_RES_UNIT && w->inst->res_id ? strchr(w->inst->res_id, ':') + 1 : w->inst->key;
 	bool contains_address = false;
 	struct rg_requirement *q;
 
@@ -145,7 +146,7 @@ static void require_reachable(const struct walk *w, struct rg_inst *root)
 			return;
 		contains_address |= i->address && i->parent == w->inst;
 	}
-	q = contains_address && !strpbrk(w->inst->key, "\t\n") ? add(w, CLU_Q_REACHABLE, w->inst->key) : NULL;
+	q = contains_address && !strpbrk(name, "\t\n") ? add(w, CLU_Q_REACHABLE, name) : NULL;
 	if (q)
 		q->uncertain = true;
 }
@@ -159,11 +160,11 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
 		if (i->address)
 			*(strchr(i->address, ':') ? &w.has_ipv6 : &w.has_ipv4) = true;
-	rg_plan_order(&order, root);
+	rg_plan_start(&order, root);
 	for (unsigned i = 0; i < order.n; i++) {
 		w.inst = order.steps[i].inst;
 		require_resource(&w, libexec);
-		if (w.inst->type->kind == CLU_RES_SERVER && !p->followed)
+		if ((w.inst->type->kind == CLU_RES_SERVER || w.inst->type->kind == CLU_RES_UNIT) && !p->followed)
 			require_reachable(&w, root);
 		w.after_anything |= may_do_anything(w.inst, libexec);
 		w.after_volumes |= w.after_anything || w.inst->type->kind == CLU_RES_VOLUME;

@@ -156,8 +156,6 @@ struct rg_plan {
 /* Appends what starts / stops the instance with all that is below it. */
 void rg_plan_start(struct rg_plan *p, struct rg_inst *i);
 void rg_plan_stop(struct rg_plan *p, struct rg_inst *i);
-/* All instances in start order, for checks. */
-void rg_plan_order(struct rg_plan *p, struct rg_inst *i);
 /* Puts the steps from `first` on into the order of their ranks, or its reverse. */
 void rg_plan_sort(struct rg_plan *p, unsigned first, bool backwards);
 /* Sets the ranks of a tree whose resources have their places. 0 or -ENOMEM. */

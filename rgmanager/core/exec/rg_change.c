@@ -22,6 +22,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.txn = s->txn;
 	m.code = code;
 	m.why = (char *)why;
+	m.number = code == RG_O_DEFERRED && !s->deferred;
 	rg_send(rg, &m);
 }
 
@@ -58,20 +59,16 @@ void rg_change_validated(struct rg *rg, struct rg_svc *s)
 		rg->error = -ENOMEM;
 }
 
-static bool has_mountpoint(struct rg_inst *tree, const char *folder)
-{
-	struct rg_inst *i = tree;
-
-	while (i && !rg_same_text(i->mountpoint, folder))
-		i = rg_inst_walk(tree, i);
-	return i;
-}
-
 static bool adds_mountpoint(struct rg_inst *old, struct rg_inst *now)
 {
-	for (struct rg_inst *i = now; i; i = rg_inst_walk(now, i))
-		if (i->mountpoint && !has_mountpoint(old, i->mountpoint))
+	for (struct rg_inst *i = now; i; i = rg_inst_walk(now, i)) {
+		struct rg_inst *same = old;
+
+		while (i->mountpoint && same && !rg_same_text(same->mountpoint, i->mountpoint))
+			same = rg_inst_walk(old, same);
+		if (i->mountpoint && !same)
 			return true;
+	}
 	return false;
 }
 
@@ -80,18 +77,19 @@ bool rg_gains_mountpoint(const struct rg_local *l)
 	return adds_mountpoint(l->tree, l->next);
 }
 
-/* Storage may be in an fsck, and a replica in a promotion. The service serves without an independent part. */
-static bool start_hangs(const struct rg *rg, const struct rg_svc *s)
+/* Storage may be in an fsck, and a replica in a promotion. Only starts can be made up for later. */
+static bool start_hangs(const struct rg *rg, const struct rg_op *op)
 {
-	const struct rg_op *op = &s->local->op;
-	const struct rg_step *st = op->abort ? NULL : rg_running_step(op);
+	const struct rg_step *st = op->abort || op->kind == RG_OP_CONVALESCE ? NULL : rg_running_step(op);
 
-	return st && st->kind == RG_STEP_START && rg->now_ms >= op->ran_ms + RG_HUNG_START_MS && !st->inst->role &&
-	       !clu_res_is_storage(&(struct clu_res){ .type = st->inst->type }) &&
-	       (s->state == RG_STARTING || !rg_independent_part(st->inst));
+	for (unsigned k = op->at; st && k < op->plan.n; k++)
+		if (op->plan.steps[k].kind != RG_STEP_START)
+			return false;
+	return st && rg->now_ms >= op->ran_ms + RG_HUNG_START_MS && !st->inst->role &&
+	       !clu_res_is_storage(&(struct clu_res){ .type = st->inst->type });
 }
 
-/* A restart would spare a new mount the question whether it hides data in use. */
+/* A running service then takes the update as usual. One that starts begins anew, unless a new mount could hide its data. */
 void rg_change_end_hung_start(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
@@ -99,15 +97,38 @@ void rg_change_end_hung_start(struct rg *rg, struct rg_svc *s)
 	struct rg_gaps gaps = { .n_agents = 0 };
 	struct rg_inst *now = NULL;
 
-	if (!l->rebuild || !s->policy || rg->now_ms < l->op.compare_ms || !start_hangs(rg, s) || rg_frozen_user(&rg->cluster, s))
+	if (!l->rebuild || !s->policy || rg->now_ms < l->op.compare_ms || !start_hangs(rg, &l->op) ||
+		(rg_frozen_user(&rg->cluster, s) && rg->cluster.maintenance != RG_MAINT_SURVEY))
 		return;
 	l->op.compare_ms = rg->now_ms + COMPARE_AGAIN_MS;
 	if (rg_tree_build(s->policy, &rg->opt.registry, &now, &findings, &gaps) == -ENOMEM)
 		rg->error = -ENOMEM;
-	if (now && !gaps.n_agents && rg_delta_replaces(now, l->op.plan.steps[l->op.at].inst) && !adds_mountpoint(l->tree, now))
-		send_result(rg, s, RG_O_CONF_RESTART, "");
+	if (now && !gaps.n_agents && rg_delta_replaces(now, l->op.plan.steps[l->op.at].inst)) {
+		l->unfinished = s->state == RG_STARTED;
+		if (l->unfinished)
+			rg_op_abort(rg, s);
+		else if (!adds_mountpoint(l->tree, now))
+			send_result(rg, s, RG_O_CONF_RESTART, "");
+	}
 	rg_tree_free(now);
 	clu_buf_free(&findings);
+}
+
+bool rg_change_finish_start(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_plan *p = &s->local->op.plan;
+	unsigned n = 0;
+
+	if (!s->local->unfinished || !s->local->tree)
+		return false;
+	s->local->unfinished = false;
+	rg_op_begin(rg, s, RG_OP_SUBTREE, s->txn);
+	rg_plan_start(p, s->local->tree);
+	for (unsigned k = 0; k < p->n; k++)
+		if (p->steps[k].inst->state != RG_I_STARTED && !rg_below_disabled(p->steps[k].inst))
+			p->steps[n++] = p->steps[k];
+	p->n = n;
+	return true;
 }
 
 const struct rg_obstacle *rg_change_obstacle(const struct rg *rg, const struct rg_svc *s)
@@ -182,15 +203,11 @@ void rg_change_report_deferral(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 	bool deferred = l->change && l->next && l->next_differs && rg_frozen_user(&rg->cluster, s);
-	Hawser__RgMessage m;
 
 	if (deferred == s->deferred || l->deferral_txn == s->txn)
 		return;
-	m = rg_message(RG_M_RESULT, s);
-	m.txn = l->deferral_txn = s->txn;
-	m.code = RG_O_DEFERRED;
-	m.number = deferred;
-	rg_send(rg, &m);
+	l->deferral_txn = s->txn;
+	send_result(rg, s, RG_O_DEFERRED, "");
 }
 
 bool rg_change_act(struct rg *rg, struct rg_svc *s)

@@ -50,7 +50,7 @@ bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 	unsigned n = 0;
 
 	rg_op_begin(rg, s, RG_OP_CHECK, s->txn);
-	rg_plan_order(&op->plan, s->local->tree);
+	rg_plan_start(&op->plan, s->local->tree);
 	for (unsigned k = 0; k < op->plan.n; k++) {
 		struct rg_inst *i = op->plan.steps[k].inst;
 		int check = deepest_due(i, rg->now_ms);

@@ -102,7 +102,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		return; /* left alone; a new configuration is looked at when it is unfrozen */
 	} else if (!rg_change_act(rg, s) && !rg_change_holds_checks(rg, s)) {
 		l->next_check_ms = rg_check_deadline(s);
-		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))
+		if (rg_change_finish_start(rg, s) || (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s)))
 			rg_op_run(rg, s);
 	}
 }

@@ -39,7 +39,7 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s, enum rg_look look)
 	op->look = look;
 	rg->inits += look == RG_LOOK_NEW_GUEST;
 	if (l->tree && (asks_for_guest(op) || !rg_is_foreign(rg, s)))
-		rg_plan_order(&op->plan, l->tree);
+		rg_plan_start(&op->plan, l->tree);
 	for (unsigned k = 0; k < op->plan.n; k++) {
 		op->plan.steps[n] = step_for(rg, s, op->plan.steps[k].inst);
 		n += op->plan.steps[n].action >= 0;

@@ -159,15 +159,23 @@ static void answer_if_held(struct rg *rg, struct rg_svc *s, uint32_t node)
 		rg_svc_answer(rg, s, RG_EAGAIN, "it may still be active on another node; clusvcadm --why names it");
 }
 
+/* Only an operator can release a claim at its destination, and the node that it has left could run it. */
+static bool move_is_held(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->home && c->claims.n && rg_has(c, RG_F_ANSWERS) && !rg_start_failure_at(s, s->home) &&
+	       !rg_claim_against(c, s, s->home) && rg_lasting_claim(c, rg_claim_against(c, s, rg_next_node(c, s)));
+}
+
 /* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
 static void place(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT, why_not = CLU_BUF_INIT;
-	uint32_t node = by_wish(rg, s, &why);
 	enum rg_why_not fit;
+	uint32_t node;
 
-	if (!node)
-		node = rg_choose(&rg->cluster, s, &why, &why_not);
+	if (move_is_held(&rg->cluster, s))
+		rg_route_allow(s, s->home);
+	node = by_wish(rg, s, &why) ?: rg_choose(&rg->cluster, s, &why, &why_not);
 	if (!node && s->home && s->target != s->home) {
 		/* Also when it does not fit at this moment it was not tried in vain: all that is missing is room. */
 		rg_route_allow(s, s->home);

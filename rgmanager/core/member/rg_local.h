@@ -113,6 +113,7 @@ struct rg_local {
 	struct rg_copy_run *copy; /* of a replica that has run here (rg_copy_run.c); one allocation */
 	struct rg_op op;
 	bool rebuild; /* a configuration came while an operation used the trees */
+	bool unfinished; /* it runs, and an update has ended the start of a part of it */
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
 	enum rg_settle settle;

@@ -11,6 +11,7 @@
 
 #define SLOW_MS 4000u
 #define MAX_SLOW 32u /* agents in one heartbeat */
+#define DAY_MS 86400000u /* an agent with such a deadline has its own, as that of a unit */
 #define OUTDATED_MS 20000u
 
 void rg_slow_here(const struct rg *rg, struct clu_buf *ret)
@@ -63,7 +64,9 @@ bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *r
 
 	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || s->local->slow.txn != s->txn || since > OUTDATED_MS)
 		return false;
-	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
-		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);
+	clu_buf_printf(ret, "%s on %s: it has run for %u s", s->local->slow.what, rg_node_name(rg, s->owner),
+		(unsigned)((s->local->slow.ran_ms + since) / 1000));
+	if (s->local->slow.limit_ms < DAY_MS)
+		clu_buf_printf(ret, ", and is ended after %u s", s->local->slow.limit_ms / 1000);
 	return true;
 }

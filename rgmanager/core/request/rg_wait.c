@@ -206,7 +206,9 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 
 static void remedy_of_slow_agent(const struct rg_svc *s, struct clu_remedy *remedy)
 {
-	if (s->state == RG_STARTING) {
+	if (s->flags & RG_FLAG_FROZEN && s->local->slow.is_start) {
+		clu_buf_str(&remedy->text, "if that start hangs, stop its unit or program by hand on that node");
+	} else if (s->state == RG_STARTING) {
 		clu_remedy_add(remedy, CLU_DO_DISABLE, s->name);
 	} else if (s->state == RG_STARTED && s->local->slow.is_start && s->local->slow.ran_ms >= RG_HUNG_START_MS) {
 		clu_buf_str(&remedy->text, "if that start hangs, remove the cause, then ");

@@ -269,7 +269,8 @@ static void a_correction_ends_a_start_that_hangs(void **state)
 
 		w_config(w, WEB_WITH("5", "<script name='web' file='/w'/>"));
 		w_time(w, 15000);
-		w_expect(w, WEB, RG_STOPPING, 1);
+		w_expect(w, WEB, in_place ? RG_STARTED : RG_STOPPING, 1);
+		assert_string_not_equal(w->child[0].op, "start");
 		w->hold_children = false;
 		w_time(w, 1000);
 		w_expect(w, WEB, RG_STARTED, 1);

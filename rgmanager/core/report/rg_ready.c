@@ -144,13 +144,14 @@ static bool waits_for_conf(struct rg *rg)
 	return tell_wait(rg, rg->told_conf_wait, waits ? why : NULL);
 }
 
-/* Another node of the cluster that has not sent the records on its disk; 0: there is none. */
+/* Another node that has not sent its records; 0: none. Outside of the fence domain, nothing else tells of its frozen services. */
 static uint32_t node_without_records(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->up.n; i++) {
 		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
+		bool unseen = rg_rm_has_fencing(rg->cluster.rm, rg->up.id[i]) && !clu_lost_in_domain(rg->fence, rg->up.id[i]);
 
-		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told))
+		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told) && (rg->cluster.rm->persistent_states || unseen))
 			return rg->up.id[i];
 	}
 	return 0;
@@ -158,13 +159,13 @@ static uint32_t node_without_records(const struct rg *rg)
 
 uint32_t rg_awaited_decisions(const struct rg *rg)
 {
-	return !rg->saw_work && rg->now_ms < rg->decisions_ms ? node_without_records(rg) : 0;
+	return !rg->saw_work && rg->cluster.rm && rg->now_ms < rg->decisions_ms ? node_without_records(rg) : 0;
 }
 
 /* A peer gives quorum before its rgmanager starts. Some nodes run no rgmanager, so the wait is bounded. */
 static bool waits_for_decisions(struct rg *rg)
 {
-	if (!rg->decisions_ms && !rg->saw_work && rg->cluster.rm->persistent_states && node_without_records(rg)) {
+	if (!rg->decisions_ms && !rg->saw_work && node_without_records(rg)) {
 		rg->decisions_ms = rg->now_ms + RG_DECISIONS_MS;
 		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining",
 			"it waits up to 20 s for rgmanager on the other nodes, which may know of a disabled or frozen service");

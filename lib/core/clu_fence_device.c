@@ -88,7 +88,7 @@ static const char *value_in(const struct clu_node *n, const char *name, bool old
 	char dashed[32];
 
 	for (size_t i = 0; !value && i < sizeof(spellings) / sizeof(spellings[0]); i++) {
-		if (spellings[i].old != old || strcmp(spellings[i].name, name))
+		if (spellings[i].old != old || *spellings[i].name != *name || strcmp(spellings[i].name, name))
 			continue;
 		value = clu_node_attr(n, spellings[i].written);
 		if (value && spelling_of(spellings[i].written, value).old != old)

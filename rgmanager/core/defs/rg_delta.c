@@ -226,15 +226,12 @@ static void plan_down(struct rg_plan *p, const struct rg_plan *order)
 static void plan_up(struct rg_plan *p, const struct rg_plan *order)
 {
 	for (unsigned k = 0; k < order->n; k++) {
-		struct rg_inst *i = order->steps[k].inst;
-		bool above = false;
+		struct rg_inst *i = order->steps[k].inst, *marked = i;
 
-		for (const struct rg_inst *a = i->parent; a; a = a->parent)
-			above = above || a->need_start;
-		if (above)
-			continue;
-		if (i->need_start)
-			rg_plan_start(p, i);
+		while (marked && !marked->need_start)
+			marked = marked->parent;
+		if (marked)
+			rg_plan_add(p, i, RG_STEP_START, "start");
 		else if (i->reconfig)
 			rg_plan_add(p, i, RG_STEP_RECONFIG, "reconfig");
 	}
@@ -288,10 +285,9 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	mark_later(old, &c.old);
 	walk(now, &any);
 	plan_down(ret_down, &c.old);
-	rg_plan_sort(ret_down, 0, true);
+	rg_plan_sort(ret_down, 0);
 	ret_down->error = ret_down->error ? ret_down->error : c.old.error;
 	plan_up(ret_up, &c.now);
-	rg_plan_sort(ret_up, 0, false);
 	ret_up->error = ret_up->error ? ret_up->error : c.now.error;
 	rg_plan_free(&c.old);
 	rg_plan_free(&c.now);

@@ -101,22 +101,18 @@ static void add_stops(struct rg_plan *p, struct rg_inst *i)
 	rg_plan_add(p, i, RG_STEP_STOP, "stop");
 }
 
-static int earlier_first(const void *x, const void *y)
+static int by_rank(const void *x, const void *y)
 {
 	const struct rg_step *a = x, *b = y;
+	int later = (a->inst->rank > b->inst->rank) - (a->inst->rank < b->inst->rank);
 
-	return (a->inst->rank > b->inst->rank) - (a->inst->rank < b->inst->rank);
+	return a->kind == RG_STEP_STOP ? -later : later;
 }
 
-static int later_first(const void *x, const void *y)
-{
-	return earlier_first(y, x);
-}
-
-void rg_plan_sort(struct rg_plan *p, unsigned first, bool backwards)
+void rg_plan_sort(struct rg_plan *p, unsigned first)
 {
 	if (first < p->n && p->steps[first].inst->rank)
-		qsort(p->steps + first, p->n - first, sizeof(*p->steps), backwards ? later_first : earlier_first);
+		qsort(p->steps + first, p->n - first, sizeof(*p->steps), by_rank);
 }
 
 static void add_sorted(struct rg_plan *p, struct rg_inst *i, visit_fn *add)
@@ -124,7 +120,7 @@ static void add_sorted(struct rg_plan *p, struct rg_inst *i, visit_fn *add)
 	unsigned first = p->n;
 
 	add(p, i);
-	rg_plan_sort(p, first, add == add_stops);
+	rg_plan_sort(p, first);
 }
 
 void rg_plan_start(struct rg_plan *p, struct rg_inst *i)

@@ -137,8 +137,8 @@ void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const
 /* A server cannot bind an address that it contains. That is no fault if another program of the service may use the address. */
 static void require_reachable(const struct walk *w, struct rg_inst *root)
 {
-	const char *name = w->inst->type->kind == CLU_RES_UNIT && w->inst->res_id ? strchr(w->inst->res_id, ':') + 1 : w->inst->key;
-	bool contains_address = false;
+	bool is_unit = w->inst->type->kind == CLU_RES_UNIT && w->inst->res_id, contains_address = false;
+	const char *name = is_unit ? strchr(w->inst->res_id, ':') + 1 : w->inst->key;
 	struct rg_requirement *q;
 
 	for (struct rg_inst *i = root->child; i; i = rg_inst_walk(root, i)) {

@@ -19,7 +19,7 @@ enum rg_independent { RG_DEPENDENT, RG_INDEPENDENT, RG_NON_CRITICAL };
 
 #define RG_WINDOW_GROUPS 16
 
-/* Counts events inside a time window: tested first, then counted. With a high limit they expire in groups, each with its first. */
+/* Counts events inside a time window: tested first, then counted. Many expire in groups, each with its first. */
 struct rg_window {
 	uint32_t max, expire_s;	/* max 0 = no window; expire_s 0 = nothing is forgotten */
 	uint64_t stamp_ms[RG_WINDOW_GROUPS];
@@ -156,8 +156,8 @@ struct rg_plan {
 /* Appends what starts / stops the instance with all that is below it. */
 void rg_plan_start(struct rg_plan *p, struct rg_inst *i);
 void rg_plan_stop(struct rg_plan *p, struct rg_inst *i);
-/* Puts the steps from `first` on into the order of their ranks, or its reverse. */
-void rg_plan_sort(struct rg_plan *p, unsigned first, bool backwards);
+/* Sorts the steps from `first` on by their ranks. They are all starts, or all stops, which go backwards. */
+void rg_plan_sort(struct rg_plan *p, unsigned first);
 /* Sets the ranks of a tree whose resources have their places. 0 or -ENOMEM. */
 int rg_plan_rank(struct rg_inst *root);
 void rg_plan_add(struct rg_plan *p, struct rg_inst *i, enum rg_step_kind kind, const char *action);

@@ -30,7 +30,7 @@ void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, c
 /* rg_change.c */
 bool rg_change_act(struct rg *rg, struct rg_svc *s); /* false: it has no new definition to take now */
 void rg_change_end_hung_start(struct rg *rg, struct rg_svc *s); /* if an update has changed or removed that resource */
-bool rg_change_finish_start(struct rg *rg, struct rg_svc *s); /* plans the starts that are left after that; false: none was ended */
+bool rg_change_finish_start(struct rg *rg, struct rg_svc *s); /* plans the starts left after that; false: none was ended */
 void rg_change_report_deferral(struct rg *rg, struct rg_svc *s);
 bool rg_change_holds_checks(const struct rg *rg, const struct rg_svc *s);
 void rg_change_validated(struct rg *rg, struct rg_svc *s);

@@ -588,6 +588,26 @@ static void a_disk_stays_under_an_application_that_cannot_stop(void **state)
 	w_free(w);
 }
 
+#define APP_2 "<script name='app2' file='/app'/>"
+#define DISABLED_APP "<service name='c' autostart='0'><script name='app3' file='/app'/></service>"
+
+static void a_move_that_meets_a_lasting_claim_goes_back(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP) ON_2(APP_2) DISABLED_APP), RG_PROTO_MAX);
+
+	w_ends(w, 3);
+	w->hold_children = true;
+	w_fail(w, "2 stop script:app2");
+	(void)w_op(w, 2, "relocate", A, 0);
+	w_config(w, CONF("2", ON_1(APP) DISABLED_APP));
+	w_expect(w, A, RG_STOPPING, 1);
+	w->hold_children = false;
+	w_time(w, 5000);
+	w_expect(w, B, RG_FAILED, 0);
+	w_expect(w, A, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_disk_stays_under_a_frozen_follower(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
@@ -708,6 +728,7 @@ int main(void)
 		cmocka_unit_test(a_follower_stops_first),
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_an_application_that_cannot_stop),
+		cmocka_unit_test(a_move_that_meets_a_lasting_claim_goes_back),
 		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),
 		cmocka_unit_test(a_follower_that_gets_the_disk_stops_before_the_unmount),
 		cmocka_unit_test(every_member_shows_an_update_that_waits_for_a_frozen_follower),

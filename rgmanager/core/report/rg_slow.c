@@ -64,9 +64,9 @@ bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *r
 
 	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || s->local->slow.txn != s->txn || since > OUTDATED_MS)
 		return false;
-	clu_buf_printf(ret, "%s on %s: it has run for %u s", s->local->slow.what, rg_node_name(rg, s->owner),
-		(unsigned)((s->local->slow.ran_ms + since) / 1000));
-	if (s->local->slow.limit_ms < DAY_MS)
-		clu_buf_printf(ret, ", and is ended after %u s", s->local->slow.limit_ms / 1000);
+	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
+		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);
+	if (s->local->slow.limit_ms >= DAY_MS)
+		clu_buf_str(ret, ", or by the resource's own timeout");
 	return true;
 }

@@ -13,6 +13,7 @@
 
 #include "clu_conf.h"
 #include "clu_store.h"
+#include "mount_table.h"
 #include "preflight_path.h"
 
 #define MAX_FILE (8u << 20)
@@ -113,7 +114,7 @@ static void web_statement(struct scan *s, const char *word, const char *value, c
 
 static bool is_within(const char *path, const char *dir)
 {
-	return !strncmp(path, dir, strlen(dir)) && strchr("/", path[strlen(dir)]);
+	return !strcmp(path, dir) || mount_path_below(path, dir);
 }
 
 static void note_links(struct scan *s, const char *folder)

@@ -27,7 +27,7 @@ libadmin_la_SOURCES += \
 	admin/check/cman_check_peers.c admin/check/cman_check_ports.c admin/check/cman_check_setup.c \
 	admin/check/cman_check_selinux.h admin/check/cman_check_selinux.c \
 	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c agents/resource/boot_units.c \
-	agents/resource/mount_hidden.c
+	agents/resource/mount_hidden.c agents/resource/mount_programs.c
 libadmin_la_SOURCES += \
 	admin/report/cman_report.h admin/report/cman_report.c admin/report/cman_report_logs.c admin/report/cman_report_node.c \
 	admin/report/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c

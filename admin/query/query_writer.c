@@ -2,11 +2,11 @@
 #include "config.h"
 
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "mount_hidden.h"
+#include "mount_programs.h"
 #include "mount_readers.h"
 #include "mount_table.h"
 #include "query.h"
@@ -18,34 +18,14 @@ struct search {
 	bool writers_only;
 };
 
-/* A unit such as postgresql.service stands for its instances. */
-static bool is_listed(const json_t *names, const char *name)
+static bool is_listed(void *names, const char *name)
 {
-	char unit[NAME_MAX + 1];
-
-	snprintf(unit, sizeof(unit), "%.*s%s", (int)strcspn(name, "@"), name, strchr(name, '@') ? ".service" : "");
-	FOR_EACH(entry, names) {
-		const char *listed = json_string_value(entry) ?: "";
-
-		if (*listed && (!strcmp(listed, name) || !strcmp(listed, unit)))
-			return true;
-	}
-	return false;
+	return task_has(names, name);
 }
 
-static bool belongs_to(pid_t pid, const json_t *programs)
+static bool belongs_to(pid_t pid, json_t *programs)
 {
-	struct clu_buf text = CLU_BUF_INIT;
-	bool found = false;
-	char *rest;
-
-	if (!json_array_size(programs))
-		return false;
-	rest = mount_process_file(pid, "cgroup", '\n', &text);
-	for (const char *part; !found && (part = strsep(&rest, "/\n"));)
-		found = is_listed(programs, part);
-	clu_buf_free(&text);
-	return found;
+	return json_array_size(programs) && mount_each_cgroup_of_process(pid, is_listed, programs);
 }
 
 static bool counts(void *search, pid_t pid, bool writes)
@@ -59,7 +39,7 @@ static bool counts(void *search, pid_t pid, bool writes)
 	is_program = belongs_to(pid, json_object_get(s->arguments, "programs"));
 	if (!is_program && task_flag(s->arguments, "only"))
 		return false;
-	return (writes || mount_is_served_by(pid, s->folder) || (is_program && mount_is_read_by(pid, s->folder))) &&
+	return (writes || mount_is_served_by(pid, s->folder) || (is_program && mount_is_read_by(pid, s->folder, true))) &&
 	       !belongs_to(pid, json_object_get(s->arguments, "except"));
 }
 

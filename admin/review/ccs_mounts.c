@@ -11,6 +11,7 @@
 #include "clu_clock.h"
 #include "clu_conf_name.h"
 #include "cman_info.h"
+#include "mount_programs.h"
 #include "mount_table.h"
 #include "review_ask.h"
 #include "rg_domain.h"
@@ -19,7 +20,6 @@
 #include "rg_rename.h"
 
 #define ASK_S 5 /* for one question; after so long no further added mount is asked about */
-#define KEY_MAX 256 /* of TYPE:NAME */
 
 /* The update of one running service. */
 struct change {
@@ -88,35 +88,15 @@ static bool refuse_unseen(const struct change *c, const char *effect, const char
 	return true;
 }
 
-static const char *key_of(const struct rg_resource *r, char ret[KEY_MAX])
+static bool note_cgroup(void *list, const char *name)
 {
-	snprintf(ret, KEY_MAX, "%s:%s", clu_node_name(r->res.def), clu_node_attr(r->res.def, "name") ?: "");
-	return ret;
+	json_array_append_new(list, json_string(name));
+	return false;
 }
 
-/* An agent that the table does not list may run anything. */
-static bool is_program(void *unused, const struct rg_resource *r)
-{
-	if (!*r->identity)
-		return false;
-	return clu_res_is(&r->res, CLU_RES_SERVER) || clu_res_is(&r->res, CLU_RES_SCRIPT) || clu_res_is(&r->res, CLU_RES_UNIT) ||
-	       clu_res_is(&r->res, CLU_RES_GUEST) || clu_res_has(&r->res, CLU_RES_OPAQUE);
-}
-
-/* The cgroup of a resource is named by its key (rg_contain.c). That of a unit is systemd's, which also runs init scripts. */
 static bool note_program(void *list, const struct rg_resource *r)
 {
-	char key[KEY_MAX];
-
-	if (!is_program(NULL, r))
-		return false;
-	if (clu_res_is(&r->res, CLU_RES_UNIT))
-		json_array_append_new(list, json_sprintf("%s.service", strchr(r->identity, ':') + 1));
-	else
-		json_array_append_new(list, json_string(key_of(r, key)));
-	if (clu_res_is(&r->res, CLU_RES_SCRIPT) && strstr(r->identity, "/init.d/"))
-		json_array_append_new(list, json_sprintf("%s.service", strrchr(r->identity, '/') + 1));
-	return false;
+	return mount_each_cgroup_of_resource(r, note_cgroup, list);
 }
 
 static json_t *programs_of(const struct rg_policy *service)
@@ -128,13 +108,6 @@ static json_t *programs_of(const struct rg_policy *service)
 }
 
 /* ---- an added mount ---- */
-
-static bool mounts_on(void *folder, const struct rg_resource *r)
-{
-	const char *own = clu_res_value(&r->res, CLU_RES_MOUNTPOINT);
-
-	return own && !strcmp(own, folder);
-}
 
 static bool refuse_mount(const struct change *c, const struct rg_policy *service, const char *folder, const struct writer *w)
 {
@@ -162,10 +135,10 @@ static bool hides_data(void *ctx, const struct rg_resource *r)
 	const struct change *c = ctx;
 	struct writer w;
 
-	if (!folder || rg_each_element(c->old, mounts_on, (void *)folder) || clu_clock_ms(CLOCK_MONOTONIC) >= c->until_ms)
+	if (!folder || rg_each_element(c->old, mount_is_on, (void *)folder) || clu_clock_ms(CLOCK_MONOTONIC) >= c->until_ms)
 		return false;
 	w = find_writer(c, json_pack("{s:s, s:o}", "folder", folder, "programs", programs_of(c->old)));
-	if (!w.known && review_expects_answers() && (c->old->followed || rg_each_element(c->old, is_program, NULL)))
+	if (!w.known && review_expects_answers() && (c->old->followed || rg_each_element(c->old, mount_is_program, NULL)))
 		return refuse_unseen(c, "mount a disk", folder);
 	return w.pid && refuse_mount(c, c->old, folder, &w);
 }
@@ -209,7 +182,7 @@ static bool is_covered_by_any(const struct change *c)
 	const char *folder;
 	json_t *mount;
 
-	if (!c->new || !rg_each_element(c->old, is_program, NULL))
+	if (!c->new || !rg_each_element(c->old, mount_is_program, NULL))
 		return false;
 	json_object_foreach(c->added, folder, mount)
 		if (is_covered(c, folder, mount))
@@ -253,7 +226,7 @@ static const struct rg_policy *successor(const struct change *c, const struct rg
 
 static bool is_program_not_in(void *policy, const struct rg_resource *r)
 {
-	return is_program(NULL, r) && !rg_names_identity(policy, true, r->identity, NULL);
+	return mount_is_program(NULL, r) && !rg_names_identity(policy, true, r->identity, NULL);
 }
 
 /* The service that runs the program after the update; NULL: none. A new program in its service may be another spelling of it. */
@@ -301,10 +274,10 @@ static bool note_unharmed(void *ctx, const struct rg_resource *r)
 	const struct unharmed *u = ctx;
 	const struct rg_policy *next;
 
-	if (!is_program(NULL, r))
+	if (!mount_is_program(NULL, r))
 		return false;
 	next = next_service(u->c, u->service, r);
-	if (next && !each_base(u->c->new_rm, next, mounts_on, (void *)u->folder))
+	if (next && !each_base(u->c->new_rm, next, mount_is_on, (void *)u->folder))
 		return false;
 	return note_program(u->cgroups, r);
 }
@@ -315,7 +288,7 @@ static json_t *cgroups_of_unharmed(const struct change *c, const char *folder)
 	struct unharmed u = { c, folder, c->old_rm->policies, json_array() };
 
 	for (; u.service < c->old_rm->policies + c->old_rm->n_policies; u.service++)
-		if (each_base(c->old_rm, u.service, mounts_on, (void *)folder))
+		if (each_base(c->old_rm, u.service, mount_is_on, (void *)folder))
 			(void)rg_each_element(u.service, note_unharmed, &u);
 	return u.cgroups;
 }
@@ -377,7 +350,7 @@ static bool is_seen_to_run(const struct change *c, const char *key)
 struct program {
 	struct change *c;
 	const struct rg_policy *next;
-	char key[KEY_MAX];
+	char key[MOUNT_KEY_MAX];
 };
 
 static bool loses_data(void *program, const struct rg_resource *mount)
@@ -387,7 +360,7 @@ static bool loses_data(void *program, const struct rg_resource *mount)
 	struct change *c = p->c;
 	struct writer w;
 
-	if (!folder || each_base(c->new_rm, p->next, mounts_on, (void *)folder))
+	if (!folder || each_base(c->new_rm, p->next, mount_is_on, (void *)folder))
 		return false;
 	w = find_writer_anywhere(c, json_pack("{s:s, s:b, s:o, s:o, s:o}", "folder", folder, "mounted", true, "programs",
 					    programs_of(c->old), "unless", next_mountpoints(c, p->next), "except",
@@ -420,8 +393,8 @@ static bool program_loses_data(void *change, const struct rg_resource *r)
 {
 	struct program p = { .c = change };
 
-	p.next = is_program(NULL, r) ? next_service(p.c, p.c->old, r) : NULL;
-	(void)key_of(r, p.key);
+	p.next = mount_is_program(NULL, r) ? next_service(p.c, p.c->old, r) : NULL;
+	(void)mount_resource_key(r, p.key);
 	return p.next && each_base(p.c->old_rm, p.c->old, loses_data, &p);
 }
 

@@ -205,6 +205,9 @@ static void read_usual_files(struct scan *s, const char *program)
 	static const char *const stems[][2] = { { "smbd", "samba" }, { "rsync", "rsyncd" }, { "named", "bind" } };
 	const char *names[] = { program, NULL, NULL };
 
+	/* mount_is_served_by() knows which files these have read. */
+	if (!fnmatch("@(nginx|apache2|httpd)", program, FNM_EXTMATCH))
+		return;
 	for (size_t i = 0; i < sizeof(stems) / sizeof(stems[0]); i++)
 		if (!strcmp(program, stems[i][0]))
 			names[1] = stems[i][1];
@@ -215,19 +218,19 @@ static void read_usual_files(struct scan *s, const char *program)
 	}
 }
 
-bool mount_is_read_by(pid_t pid, const char *dir)
+bool mount_is_read_by(pid_t pid, const char *dir, bool by_settings)
 {
 	struct scan s = { { any_statement, .ctx = &s, .ends = "", .root = "/etc" }, .dir = dir };
 	struct clu_buf text = CLU_BUF_INIT;
 	char descriptors[64], *rest;
 
-	note_words(&s, mount_process_file(pid, "cmdline", ' ', &text), true);
+	note_words(&s, mount_process_file(pid, "cmdline", ' ', &text), by_settings);
 	rest = mount_process_file(pid, "environ", '\0', &text);
 	for (; rest && rest < text.data + text.len; rest += strlen(rest) + 1)
 		if (!is_inherited(rest))
-			note_words(&s, rest, true);
+			note_words(&s, rest, by_settings);
 	rest = mount_process_file(pid, "comm", ' ', &text);
-	if (rest)
+	if (rest && by_settings)
 		read_usual_files(&s, strsep(&rest, "\n"));
 	rest = mount_process_file(pid, "maps", ' ', &text);
 	for (const char *line; !s.uses_dir && (line = strsep(&rest, "\n"));)

@@ -14,9 +14,9 @@ char *mount_process_file(pid_t pid, const char *name, char separator, struct clu
 /* The process is nginx or Apache, and its configuration needs something in dir, a path without links. */
 bool mount_is_served_by(pid_t pid, const char *dir);
 /*
- * The process has something in dir open or mapped, or names it in its arguments, its environment, or a file of its settings.
- * That is also true of a backup or a shell, so ask this only about the programs of a service.
+ * The process has something in dir open or mapped, or names it in its arguments or its environment. by_settings: or in a file
+ * of its settings. That is also true of a backup or a shell, so ask this only about the programs of a service.
  */
-bool mount_is_read_by(pid_t pid, const char *dir);
+bool mount_is_read_by(pid_t pid, const char *dir, bool by_settings);
 
 #endif

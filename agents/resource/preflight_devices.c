@@ -16,6 +16,7 @@
 #include "mount_hidden.h"
 #include "mount_table.h"
 #include "preflight_path.h"
+#include "preflight_readers.h"
 
 #define DEADLINE_S 10
 #define INITIAL_PID_NAMESPACE 0xEFFFFFFCu
@@ -224,6 +225,7 @@ enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *mi
 enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	char path[PATH_MAX], real[PATH_MAX];
+	enum clu_answer answer;
 	pid_t writer;
 
 	if (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0)
@@ -233,14 +235,17 @@ enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLI
 	if (mount_table_top(&mounts, path) || !realpath(path, real) || mount_table_top(&mounts, real))
 		return CLU_A_PRESENT;
 	writer = mount_hidden_writer(real);
-	if (writer <= 0)
-		return writer ? CLU_A_UNKNOWN : CLU_A_PRESENT;
+	if (writer < 0)
+		return CLU_A_UNKNOWN;
+	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%d", (int)writer);
+	answer = writer ? CLU_A_IN_USE : preflight_unread_folder(name, real, detail);
+	if (answer == CLU_A_PRESENT)
+		return answer;
 	/* The service may have started here since the table was read. */
 	mount_table_free(&mounts);
 	if (mount_table_read("/proc/self/mountinfo", &mounts) < 0 || mount_table_top(&mounts, real))
 		return CLU_A_UNKNOWN;
-	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%d", (int)writer);
-	return CLU_A_IN_USE;
+	return answer;
 }
 
 /* ---- volumes ---- */

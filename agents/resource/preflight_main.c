@@ -26,6 +26,7 @@
 #include "preflight_devices.h"
 #include "preflight_path.h"
 #include "preflight_ports.h"
+#include "preflight_readers.h"
 #include "preflight_routers.h"
 
 #define MAX_QUESTIONS_SIZE (16u << 20)
@@ -400,6 +401,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_IDLE_ADDRESS:
 		return idle_address();
 	case CLU_Q_MOUNTPOINT:
+	case CLU_Q_RUNNING:
 	case CLU_Q_ROUTER:
 	case CLU_Q_EARLIER_ADDRESS:
 		break;
@@ -462,6 +464,8 @@ static int answer_all(struct question *all, size_t n)
 	for (size_t i = 0; !r && i < n; i++)
 		if (all[i].line[0] == CLU_Q_MOUNTPOINT && all[i].line[1])
 			r = preflight_resolve_mountpoint(all[i].line + 2);
+		else if (all[i].line[0] == CLU_Q_RUNNING && all[i].line[1])
+			r = preflight_add_running(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_ROUTER && all[i].line[1])
 			r = preflight_add_router(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_EARLIER_ADDRESS && all[i].line[1])

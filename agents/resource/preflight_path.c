@@ -17,10 +17,22 @@
 #define MAX_LINKS 40
 
 static void *mountpoints;
+static const char *allowed_name, *allowed_real;
 
 static int compare(const void *a, const void *b)
 {
 	return strcmp(a, b);
+}
+
+void preflight_allow_folder(const char *name, const char *real)
+{
+	allowed_name = name;
+	allowed_real = real;
+}
+
+static bool leads_to(const char *folder, const char *path)
+{
+	return path && !strncmp(path, folder, strlen(folder)) && strchr("/", path[strlen(folder)]);
 }
 
 /* As realpath(3), but it goes on through what does not exist, and stops at a mount point. false: the path cannot be judged. */
@@ -50,7 +62,7 @@ static bool follow(const char *path, char ret[PATH_MAX])
 		memcpy(ret + len, p, name);
 		ret[len += name] = '\0';
 		p += name;
-		if (tfind(ret, &mountpoints, compare))
+		if (tfind(ret, &mountpoints, compare) && !leads_to(ret, allowed_name) && !leads_to(ret, allowed_real))
 			return false;
 		n = readlink(ret, target, PATH_MAX);
 		if (n <= 0)

@@ -7,7 +7,8 @@
 
 bool clu_preflight_gets_answer(enum clu_question question)
 {
-	return question != CLU_Q_MOUNTPOINT && question != CLU_Q_ROUTER && question != CLU_Q_EARLIER_ADDRESS;
+	return question != CLU_Q_MOUNTPOINT && question != CLU_Q_RUNNING && question != CLU_Q_ROUTER &&
+	       question != CLU_Q_EARLIER_ADDRESS;
 }
 
 const char *clu_preflight_noun(enum clu_question question)
@@ -128,6 +129,11 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		clu_buf_printf(why, "%s %s %s", r->subject,
 			r->question == CLU_Q_IDLE_ADDRESS ? "also belongs to the router of" : "also has the address", r->detail);
 		clu_buf_str(remedy, CLU_PREFLIGHT_UNSHARE);
+		return true;
+	}
+	if (r->answer == CLU_A_READ) {
+		clu_buf_printf(why, "%s: %s holds files that %s reads", r->resource, r->subject, r->detail);
+		clu_buf_str(remedy, CLU_PREFLIGHT_UNHIDE);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

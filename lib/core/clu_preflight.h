@@ -13,6 +13,7 @@
 
 enum clu_question {
 	CLU_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
+	CLU_Q_RUNNING = 'U', /* a service that this node runs. It gets no answer */
 	CLU_Q_ROUTER = 'R', /* with=SERVICE,... that share its node, then see clu_preflight_end_router(). It gets no answer */
 	CLU_Q_EARLIER_ADDRESS = 'E', /* as CLU_Q_IDLE_ADDRESS: a router that has it too gives way. It gets no answer */
 	CLU_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
@@ -46,6 +47,8 @@ enum clu_question {
 
 #define CLU_PREFLIGHT_ROUTER_FILE "/etc/sysconfig/ha/lvs.cf" /* of an <lvs> without file= */
 #define CLU_PREFLIGHT_UNSHARE "give the service another address, or take this one out of the router's configuration on all nodes"
+#define CLU_PREFLIGHT_UNHIDE \
+	"move that service or its files, or choose another mount point; if it is to use the disk, name the disk's service in its with="
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */
@@ -71,6 +74,7 @@ enum clu_answer {
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u',
+	CLU_A_READ = 'r', /* another service reads the files in the mount point; the detail names it */
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
 	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */

@@ -455,6 +455,36 @@ def test_files_that_a_service_only_reads_are_neither_covered_nor_taken_away(clus
     assert put(n2, IP + idle).code == 0
 
 
+@pytest.mark.parametrize("reader", [NGINX, READERS["argument"]], ids=["nginx", "argument"])
+def test_a_start_covers_no_files_of_another_service(cluster, reader):
+    n1, n2 = cluster.lab.nodes
+    found = "holds files that service:s reads"
+    for node in n1, n2:
+        node.write(UNITS + "argument.service", "[Service]\nExecStart=/usr/bin/python3 -m http.server -d /var/www\n")
+        sh(node, "cd /var; mkdir -p log/nginx lib/nginx www/html; systemctl daemon-reload")
+    n1.write("/var/d.xml", '<service name="d" autostart="0">%s</service>' % DISK.replace("my-data", "www"))
+    sh(n1, "ccs_tool put --wait /var/d.xml")
+    assert put(n1, IP + reader).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    assert "running on n2" in sh(n1, "clusvcadm -e d -m n1")
+    assert found in problems(n2)
+    sh(n1, "clusvcadm -d s; clustat --survival; clusvcadm -e s -m n1")
+    done = n2.run("clusvcadm", "-r", "d", "-m", "n1")
+    assert done.code and found in done.out + done.err, done
+
+    sh(n1, "clusvcadm -d d && clusvcadm --drain n2")
+    done = n1.run("clusvcadm", "-e", "d")
+    assert done.code and found in done.out + done.err, done
+    assert "in its with=" in " ".join(n2.run("clusvcadm", "--why", "d").out.split())
+    assert not is_mounted(n1, "/var/www")
+    sh(n1, "clusvcadm -d s")
+    cluster.wait_service("service:d", owner="n1")
+
+    sh(n1, "clusvcadm -d d && clusvcadm -e s")
+    assert put(n1, IP + reader, 'with="service:d" with_mode="soft"').code == 0
+    sh(n1, "clusvcadm -e d")
+
+
 def test_no_new_service_mounts_unseen_inside_the_disk_of_another(cluster):
     n1, n2 = cluster.lab.nodes
     for node in n1, n2:

@@ -104,6 +104,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
 	ret->kind = q->answer == CLU_A_SHARED ? RG_SHARED_ADDRESS : ret->kind;
+	ret->outlasts_stop = q->answer == CLU_A_READ;
 	if (q->answer == CLU_A_IN_USE && *q->detail)
 		clu_buf_printf(&why, " (pid %s)", q->detail);
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));

@@ -189,8 +189,8 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if you know that this node is off, "
 					      "disable %s with --force and enable it",
 			rg_node_name(rg, o->nodeid), s->name);
-	else if (o->kind == RG_SHARED_ADDRESS)
-		clu_buf_str(&remedy->text, CLU_PREFLIGHT_UNSHARE);
+	else if (o->kind == RG_SHARED_ADDRESS || o->kind == RG_CANNOT_START)
+		clu_buf_str(&remedy->text, o->kind == RG_SHARED_ADDRESS ? CLU_PREFLIGHT_UNSHARE : CLU_PREFLIGHT_UNHIDE);
 	else if (o->kind == RG_ACTIVE_THERE)
 		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
 			rg_preflight_remedy(rg, o));

@@ -31,7 +31,7 @@ struct rg_obstacle {
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
 	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none */
-	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active */
+	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active; else CLU_A_READ */
 	char why[RG_WHY_MAX];
 };
 

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A server outside of the cluster does not count: one on each node may serve a disk that moves. */
+#include "config.h"
+
+#include "preflight_readers.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "clu_conf.h"
+#include "clu_path.h"
+#include "mount_hidden.h"
+#include "mount_programs.h"
+#include "mount_readers.h"
+#include "preflight_path.h"
+
+struct program {
+	char cgroup[MOUNT_KEY_MAX];
+	const struct rg_policy *service;
+};
+
+struct search {
+	const char *name, *real; /* of the mount point */
+	const struct rg_policy *service; /* of the process at hand */
+};
+
+static struct clu_buf running; /* a line for each service */
+static struct clu_buf programs; /* their struct program */
+static struct rg_rm *rm;
+
+int preflight_add_running(const char *service)
+{
+	clu_buf_printf(&running, "%s\n", service);
+	return running.error;
+}
+
+static bool add_cgroup(void *service, const char *name)
+{
+	struct program p = { .service = service };
+
+	snprintf(p.cgroup, sizeof(p.cgroup), "%s", name);
+	clu_buf_append(&programs, &p, sizeof(p));
+	return false;
+}
+
+static bool add_program(void *service, const struct rg_resource *r)
+{
+	return mount_each_cgroup_of_resource(r, add_cgroup, service);
+}
+
+/* Most mount points are empty, so cluster.conf is read only on demand. */
+static bool load_programs(void)
+{
+	static bool tried;
+	struct clu_buf of_validator = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
+
+	if (!tried && !clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &of_validator) && !rg_rm_read(conf, &rm, &of_validator))
+		for (char *rest = running.data, *name; (name = strsep(&rest, "\n"));)
+			(void)rg_each_element(rg_rm_policy(rm, name), add_program, (void *)rg_rm_policy(rm, name));
+	tried = true;
+	clu_conf_unref(conf);
+	clu_buf_free(&of_validator);
+	return rm && !programs.error;
+}
+
+/* ---- services that cluster.conf relates ---- */
+
+/* Lists p, and all that its with= and depend= lead to. */
+static void put_bases(const struct rg_policy *p, struct clu_buf *ret)
+{
+	if (!p || ret->error || (ret->len && clu_preflight_share_name(ret->data, p->service)))
+		return;
+	clu_buf_printf(ret, "%s%s", ret->len ? "," : "", p->service);
+	for (const struct rg_ref *ref = p->with.first; ref; ref = ref->next)
+		put_bases(rg_rm_related(rm, ref->name), ret);
+	for (const struct rg_ref *ref = p->depend.first; ref; ref = ref->next)
+		put_bases(rg_rm_related(rm, ref->name), ret);
+}
+
+/* They are meant to meet on a node, or one of them stops before the other starts there. */
+static bool allows_for(const struct rg_policy *p, const struct rg_policy *other)
+{
+	struct clu_buf bases = CLU_BUF_INIT, leaders = CLU_BUF_INIT;
+	bool allows = p->instances || p->local_instances || p->exclusive;
+
+	for (const struct rg_ref *ref = p->apart.soft ? NULL : p->apart.first; ref; ref = ref->next)
+		allows |= rg_rm_related(rm, ref->name) == other;
+	put_bases(p, &bases);
+	rg_put_leaders(rm, other, &leaders);
+	allows |= clu_preflight_share_name(clu_buf_text(&bases), clu_buf_text(&leaders));
+	clu_buf_free(&bases);
+	clu_buf_free(&leaders);
+	return allows;
+}
+
+static bool is_named(void *wanted, const char *name)
+{
+	return !strcmp(wanted, name);
+}
+
+static bool has_cgroup(void *name, const struct rg_resource *r)
+{
+	return mount_each_cgroup_of_resource(r, is_named, name);
+}
+
+static bool expects_mount(const struct program *p, const char *folder)
+{
+	for (const struct rg_policy *o = rm->policies; o < rm->policies + rm->n_policies; o++)
+		if (rg_each_element(o, mount_is_on, (void *)folder) &&
+			(allows_for(o, p->service) || allows_for(p->service, o) || rg_each_element(o, has_cgroup, (void *)p->cgroup)))
+			return true;
+	return false;
+}
+
+/* ---- processes ---- */
+
+static bool is_of_unrelated_service(void *search, const char *cgroup)
+{
+	const struct program *all = (void *)programs.data;
+	struct search *s = search;
+
+	for (size_t i = 0; i < programs.len / sizeof(*all); i++)
+		if (!strcmp(all[i].cgroup, cgroup) && !expects_mount(&all[i], s->name)) {
+			s->service = all[i].service;
+			return true;
+		}
+	return false;
+}
+
+/* Servers of one kind, each with its own disk, often share settings that name the disks of all. */
+static bool reads(void *search, pid_t pid, bool writes)
+{
+	struct search *s = search;
+
+	return load_programs() && mount_each_cgroup_of_process(pid, is_of_unrelated_service, s) &&
+	       (mount_is_served_by(pid, s->real) || mount_is_read_by(pid, s->real, !s->service->has_storage));
+}
+
+enum clu_answer preflight_unread_folder(const char *name, const char *real, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	struct search s = { name, real, NULL };
+	pid_t reader;
+
+	if (!running.len)
+		return CLU_A_PRESENT;
+	preflight_allow_folder(name, real);
+	reader = mount_hidden_user(real, reads, &s);
+	preflight_allow_folder(NULL, NULL);
+	if (reader <= 0)
+		return reader ? CLU_A_UNKNOWN : CLU_A_PRESENT;
+	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", s.service->name);
+	return CLU_A_READ;
+}

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Would the cluster survive the loss of each node? By the votes, the last fence_check, and rgmanager's outlook. */
+#include <string.h>
+
 #include "clu_preflight.h"
 #include "problems_parts.h"
 
@@ -112,6 +114,8 @@ static void findings(struct problems *p)
 		if (is_set(item, "at_boot"))
 			f = problem_add(p, PROBLEM_FAULT, "starts-at-boot", about, "%s starts a part of %s by itself",
 				node, service);
+		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_LOOPBACK))
+			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client can reach %s on %s", service, node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

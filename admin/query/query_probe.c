@@ -24,6 +24,7 @@ struct probe {
 	struct rg_rm *rm;
 	struct rg_requirements needs;
 	json_t *findings;
+	json_t *invalid; /* the keys of the mounts that their agent has refused */
 };
 
 static const char *read_draft(const json_t *arguments, struct rg_rm **ret)
@@ -78,6 +79,7 @@ static void validate(struct probe *p, const char *service, const struct rg_inst 
 	reason = strstr(clu_buf_text(&said), AGENT_ERROR);
 	if (code > 0 && reason) {
 		reason += strlen(AGENT_ERROR);
+		task_push(p->invalid, i->key);
 		report(p, true, service, task_format("%.*s", (int)strcspn(reason, "\n"), reason),
 			"until then the service runs on as it is");
 	}
@@ -137,6 +139,8 @@ static void judge(struct probe *p, const struct rg_requirement *q)
 
 	if ((is_active || q->answer == CLU_A_AT_BOOT) && task_flag(p->arguments, "may_be_active") && !needs_port)
 		return;
+	if ((q->question == CLU_Q_DEVICE || q->question == CLU_Q_FSTYPE) && task_has(p->invalid, q->resource))
+		return;
 	/* A server that runs tells nothing about the draft. */
 	if (q->answer != CLU_A_LOOPBACK && rg_requirement_fault(q, &why, &remedy))
 		report(p, is_active || (!q->uncertain && q->answer != CLU_A_AT_BOOT), q->svc, clu_buf_text(&why),
@@ -175,7 +179,7 @@ static json_t *locate(struct probe *p, const struct rg_registry *agents)
 
 json_t *query_probe(const json_t *arguments)
 {
-	struct probe p = { arguments, task_string(arguments, "on"), .findings = json_array() };
+	struct probe p = { arguments, task_string(arguments, "on"), .findings = json_array(), .invalid = json_array() };
 	struct rg_agents *installed = rg_agents_new(NULL);
 	const char *why = installed ? read_draft(arguments, &p.rm) : "out of memory";
 	struct rg_registry agents;

@@ -113,8 +113,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
 		{ CLU_A_ACTIVE, "is active outside of the cluster's control",
 			"stop, unmount or remove it by hand, and keep it from starting by itself" },
-		{ CLU_A_LOOPBACK, "starts before its address, and listens only on localhost",
-			"in cluster.conf, move the address out of the server, and put it before it" },
+		{ CLU_A_LOOPBACK, CLU_PREFLIGHT_LOOPBACK, "in cluster.conf, move the address out of the server, and put it before it" },
 		{ CLU_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 

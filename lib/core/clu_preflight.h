@@ -49,6 +49,7 @@ enum clu_question {
 #define CLU_PREFLIGHT_UNSHARE "give the service another address, or take this one out of the router's configuration on all nodes"
 #define CLU_PREFLIGHT_UNHIDE \
 	"move that service or its files, or choose another mount point; if it is to use the disk, name the disk's service in its with="
+#define CLU_PREFLIGHT_LOOPBACK "starts before its address, and listens only on localhost"
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */

@@ -279,7 +279,7 @@ def test_a_node_is_not_removed_with_a_service_on_it(site):
     n3.kill("rgmanager", signal.SIGTERM)
     wait_for(lambda: not n3.pids_of("rgmanager"), "rgmanager to end")
     done = update(n1, lab_conf.raise_version(n1.read(CLUSTER_CONF)), "--wait")
-    assert done.code == 2 and "n3 runs no rgmanager" in done.err, done
+    assert done.code == 2 and "n3 runs no rgmanager" in done.err and "--drain" not in done.err, done
     n3.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
     n3.run("cman_tool", "leave", "-w", timeout=70, check=True)
     wait_for(lambda: "while service:db may run there" in tool(n1, "delnode", "--dry-run", "n3").err, "the refusal")

@@ -330,6 +330,9 @@ def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(clu
     sh(n1, "mkdir /run/bin; ln -s /bin/false /run/bin/mount.xfs; mount --bind /run/bin /usr/local/sbin")
     n2.write("/var/xfs.xml", n1.read("/var/s.xml").replace("ext4", "xfs"))
     wait_for(lambda: "holds ext4, not xfs" in sh(n2, "ccs_tool put --dry-run /var/xfs.xml"), "the wrong type")
+    n2.write("/var/none.xml", n1.read("/var/s.xml").replace("/var/disk", "/dev/none"))
+    said = " ".join(sh(n2, "ccs_tool put --dry-run /var/none.xml").split())
+    assert said.count("fail on n1") == 1 and "/dev/none does not exist" in said, said
     n2.write("/var/typo.xml", n2.read("/var/web.xml").replace(NGINX, NGINX + '<systemd name="x" unit="typo"/>'))
     wait_for(lambda: "the unit typo is missing" in sh(n2, "ccs_tool put --dry-run /var/typo.xml"), "the second unit")
     sh(n1, "clusvcadm -Z s")
@@ -356,6 +359,7 @@ def test_a_new_database_that_no_client_can_reach_is_a_problem(cluster):
     database = '<postgresql name="db" config_file="%s" %%s>%%s</postgresql>' % lab_postgres.CONFIG
     assert put(n1, database % ("", IP)).code == 0
     wait_for(lambda: "listens only on localhost" in " ".join(n2.run("clustat", "--problems").out.split()), "it")
+    assert "No client can reach s on n1" in problems(n2)
     assert put(n1, IP + database % ("", "")).code == 0
     assert "localhost" not in problems(n2)
     assert put(n1, database % ('postmaster_options="-c listen_addresses=*"', IP)).code == 0

@@ -149,29 +149,25 @@ static void add_member(const struct rg *rg, const struct rg_node *n, uint64_t ve
 		clu_buf_printf(&r->text, "%s still changes resources of its services\n", rg_node_name(rg, n->nodeid));
 }
 
-static bool needs_rgmanager(const struct rg *rg, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (s->owner == nodeid && rg_state_active(s->state))
-			return true;
-		if (s->policy && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid))
-			return true;
-	}
-	return false;
-}
-
 /* A drain, or restricted domains, say that a cluster member is meant to be without services. A stopped daemon alone does not. */
 static void add_absent(const struct rg *rg, uint32_t nodeid, struct report *r)
 {
+	const struct rg_cluster *c = &rg->cluster;
 	const char *name = rg_node_name(rg, nodeid);
+	bool owns = false, may_run = false;
 
-	if (!rg_is_member(&rg->cluster, nodeid) && needs_rgmanager(rg, nodeid))
-		clu_buf_printf(&r->text,
-			"%s runs no rgmanager, so no service follows this version there: start it, or drain the node with "
-			"\"clusvcadm --drain %s\"\n",
-			name, name);
+	if (rg_is_member(c, nodeid))
+		return;
+	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs; s++) {
+		owns |= (*s)->owner == nodeid && rg_state_active((*s)->state);
+		may_run |= (*s)->policy && !rg_is_drained(c, nodeid) && !rg_domain_forbids(c->rm, (*s)->policy, nodeid);
+	}
+	if (!owns && !may_run)
+		return;
+	clu_buf_printf(&r->text, "%s runs no rgmanager, so no service follows this version there: start it", name);
+	if (!owns)
+		clu_buf_printf(&r->text, ", or drain the node with \"clusvcadm --drain %s\"", name);
+	clu_buf_str(&r->text, "\n");
 }
 
 static bool has_moved_since_update(const struct rg *rg, const struct rg_svc *s)

@@ -116,6 +116,9 @@ static void findings(struct problems *p)
 				node, service);
 		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_LOOPBACK))
 			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client can reach %s on %s", service, node);
+		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_COVERS))
+			f = problem_add(p, PROBLEM_WARNING, "covers-files", about, "%s hides the files of another service on %s",
+				service, node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

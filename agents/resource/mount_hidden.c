@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "compat_mount.h"
 #include "mount_table.h"
 
 struct process {
@@ -44,9 +45,9 @@ static DIR *open_folder(int parent, const char *name)
 }
 
 /* A folder that cannot be read may hold anything. */
-static bool is_empty(const char *dir)
+static bool is_empty(int parent, const char *name)
 {
-	DIR *d = opendir(dir);
+	DIR *d = open_folder(parent, name);
 	bool empty = d || errno == ENOENT;
 
 	for (const struct dirent *e; d && empty && (e = readdir(d));)
@@ -54,6 +55,25 @@ static bool is_empty(const char *dir)
 	if (d)
 		closedir(d);
 	return empty;
+}
+
+/* A copy of the parent's mount lacks the mounts on it. Where the kernel makes none, the folder may hold anything. */
+bool mount_hidden_files(const char *dir, bool mounted)
+{
+	const char *name = strrchr(dir, '/') + 1;
+	char parent[PATH_MAX];
+	bool empty;
+	int fd;
+
+	if (!mounted)
+		return !is_empty(AT_FDCWD, dir);
+	snprintf(parent, sizeof(parent), "%.*s", (int)(name - dir), dir);
+	fd = open_tree(AT_FDCWD, parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+	if (fd < 0)
+		return true;
+	empty = is_empty(fd, name);
+	close(fd);
+	return !empty;
 }
 
 /* The text comes first, since other file systems may hang. In a container the same text may name another file. */
@@ -137,7 +157,7 @@ pid_t mount_hidden_user(const char *dir, bool (*counts)(void *ctx, pid_t pid, bo
 	pid_t found = 0;
 	DIR *proc;
 
-	if (is_empty(dir))
+	if (is_empty(AT_FDCWD, dir))
 		return 0;
 	proc = opendir("/proc");
 	if (!proc)

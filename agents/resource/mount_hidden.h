@@ -13,5 +13,7 @@
 pid_t mount_hidden_writer(const char *dir);
 /* The same, but the caller decides which process counts. It is asked about none if the folder is empty. */
 pid_t mount_hidden_user(const char *dir, bool (*counts)(void *ctx, pid_t pid, bool writes), void *ctx);
+/* The folder itself has files. A mount on it is not touched. */
+bool mount_hidden_files(const char *dir, bool mounted);
 
 #endif

@@ -93,6 +93,8 @@ static void web_statement(void *scan, const char *word, const char *value, const
 	if (!is_alias || !*rest)
 		note_path(s, value, is_alias || !strcasecmp(word, "root") || strcasestr(word, "DocumentRoot"));
 	note_path(s, rest, is_alias);
+	if (s->uses_dir)
+		return;
 	server_conf_follow_web(&s->conf, word, value);
 	if (!strncasecmp(word, "include", strlen("include")) && !strchr(value, '*'))
 		server_conf_include(&s->conf, value, "/*");
@@ -150,10 +152,13 @@ bool mount_is_served_by(pid_t pid, const char *dir)
 /* ---- any program ---- */
 
 /* A log names paths that are no longer used. */
-static bool may_hold_settings(const char *path)
+static bool may_hold_settings(const char *name)
 {
+	char path[PATH_MAX];
 	struct stat st;
 
+	if (strchr(name, '*') || preflight_file(name, path) != CLU_A_PRESENT)
+		return false;
 	return !mount_path_below(path, "/var/log") && fnmatch("*.log", path, 0) && !stat(path, &st) && S_ISREG(st.st_mode) &&
 	       st.st_size > 0 && st.st_size <= MAX_SETTINGS;
 }
@@ -190,8 +195,11 @@ static void any_statement(void *scan, const char *word, const char *value, const
 	note_words(s, word, false);
 	note_words(s, value, false);
 	note_words(s, rest, false);
-	if (strcasestr(word, "include") && *value == '/')
-		server_conf_include(&s->conf, value, "");
+	if (s->uses_dir || *value != '/' || !(strcasestr(word, "include") || !strcmp(word, "&merge")))
+		return;
+	server_conf_include(&s->conf, value, "");
+	server_conf_include(&s->conf, value, "/*.conf");
+	server_conf_include(&s->conf, value, "/*.inc");
 }
 
 /* These say how the program was started, and not what it needs. */

@@ -232,13 +232,17 @@ enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLI
 		return CLU_A_UNKNOWN;
 	snprintf(path, sizeof(path), "%s", name);
 	mount_path_tidy(path);
-	if (mount_table_top(&mounts, path) || !realpath(path, real) || mount_table_top(&mounts, real))
+	if (mount_table_top(&mounts, path))
+		return preflight_unread_folder(name, path, true, detail);
+	if (!realpath(path, real))
 		return CLU_A_PRESENT;
+	if (mount_table_top(&mounts, real))
+		return preflight_unread_folder(name, real, true, detail);
 	writer = mount_hidden_writer(real);
 	if (writer < 0)
 		return CLU_A_UNKNOWN;
 	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%d", (int)writer);
-	answer = writer ? CLU_A_IN_USE : preflight_unread_folder(name, real, detail);
+	answer = writer ? CLU_A_IN_USE : preflight_unread_folder(name, real, false, detail);
 	if (answer == CLU_A_PRESENT)
 		return answer;
 	/* The service may have started here since the table was read. */

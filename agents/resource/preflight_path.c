@@ -18,16 +18,23 @@
 
 static void *mountpoints;
 static const char *allowed_name, *allowed_real;
+static bool allowed_is_mounted;
 
 static int compare(const void *a, const void *b)
 {
 	return strcmp(a, b);
 }
 
-void preflight_allow_folder(const char *name, const char *real)
+void preflight_allow_folder(const char *name, const char *real, bool mounted)
 {
 	allowed_name = name;
 	allowed_real = real;
+	allowed_is_mounted = mounted;
+}
+
+static bool is_allowed_mount(const char *path)
+{
+	return allowed_is_mounted && !strcmp(path, allowed_real);
 }
 
 static bool leads_to(const char *folder, const char *path)
@@ -62,6 +69,8 @@ static bool follow(const char *path, char ret[PATH_MAX])
 		memcpy(ret + len, p, name);
 		ret[len += name] = '\0';
 		p += name;
+		if (is_allowed_mount(ret))
+			return true;
 		if (tfind(ret, &mountpoints, compare) && !leads_to(ret, allowed_name) && !leads_to(ret, allowed_real))
 			return false;
 		n = readlink(ret, target, PATH_MAX);
@@ -118,7 +127,7 @@ enum clu_answer preflight_file(const char *path, char ret[PATH_MAX])
 
 	if (!follow(path, ret))
 		return CLU_A_UNKNOWN;
-	if (!access(ret, F_OK))
+	if (is_allowed_mount(ret) || !access(ret, F_OK))
 		return CLU_A_PRESENT;
 	if (errno != ENOENT && errno != ENOTDIR)
 		return CLU_A_UNKNOWN;

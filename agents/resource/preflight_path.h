@@ -13,8 +13,11 @@
 /* All of them first, as they are written; then each once more, to follow the links that lead to it. 0 or -ENOMEM. */
 int preflight_add_mountpoint(const char *path);
 int preflight_resolve_mountpoint(const char *path);
-/* Until the next call, this mount point may be entered under both of its names. Nothing must be mounted there. NULL: none. */
-void preflight_allow_folder(const char *name, const char *real);
+/*
+ * Until the next call, this mount point may be entered under both of its names; NULL: none. If it is mounted, each path that
+ * leads into it ends there, and counts as present.
+ */
+void preflight_allow_folder(const char *name, const char *real, bool mounted);
 
 /* A path or a pattern. ret gets the path without links. CLU_A_UNKNOWN: it is on a disk of a service. */
 enum clu_answer preflight_file(const char *path, char ret[PATH_MAX]);

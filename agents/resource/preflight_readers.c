@@ -4,7 +4,9 @@
 
 #include "preflight_readers.h"
 
+#include <dirent.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "clu_conf.h"
@@ -17,11 +19,13 @@
 struct program {
 	char cgroup[MOUNT_KEY_MAX];
 	const struct rg_policy *service;
+	const struct clu_res_type *type;
 };
 
 struct search {
 	const char *name, *real; /* of the mount point */
 	const struct rg_policy *service; /* of the process at hand */
+	bool by_settings; /* its files of settings count */
 };
 
 static struct clu_buf running; /* a line for each service */
@@ -34,18 +38,18 @@ int preflight_add_running(const char *service)
 	return running.error;
 }
 
-static bool add_cgroup(void *service, const char *name)
+static bool add_cgroup(void *program, const char *name)
 {
-	struct program p = { .service = service };
+	struct program *p = program;
 
-	snprintf(p.cgroup, sizeof(p.cgroup), "%s", name);
-	clu_buf_append(&programs, &p, sizeof(p));
+	snprintf(p->cgroup, sizeof(p->cgroup), "%s", name);
+	clu_buf_append(&programs, p, sizeof(*p));
 	return false;
 }
 
 static bool add_program(void *service, const struct rg_resource *r)
 {
-	return mount_each_cgroup_of_resource(r, add_cgroup, service);
+	return mount_each_cgroup_of_resource(r, add_cgroup, &(struct program){ .service = service, .type = r->res.type });
 }
 
 /* Most mount points are empty, so cluster.conf is read only on demand. */
@@ -104,13 +108,25 @@ static bool has_cgroup(void *name, const struct rg_resource *r)
 	return mount_each_cgroup_of_resource(r, is_named, name);
 }
 
-static bool expects_mount(const struct program *p, const char *folder)
+static bool has_type(void *type, const struct rg_resource *r)
 {
-	for (const struct rg_policy *o = rm->policies; o < rm->policies + rm->n_policies; o++)
-		if (rg_each_element(o, mount_is_on, (void *)folder) &&
-			(allows_for(o, p->service) || allows_for(p->service, o) || rg_each_element(o, has_cgroup, (void *)p->cgroup)))
-			return true;
-	return false;
+	return r->res.type == type;
+}
+
+/* Servers of one type, each with its own disk, often share settings that name the disks of all. */
+static bool is_unrelated(const struct program *p, struct search *s)
+{
+	s->service = p->service;
+	s->by_settings = true;
+	for (const struct rg_policy *o = rm->policies; o < rm->policies + rm->n_policies; o++) {
+		if (!rg_each_element(o, mount_is_on, (void *)s->name))
+			continue;
+		if (allows_for(o, p->service) || allows_for(p->service, o) || rg_each_element(o, has_cgroup, (void *)p->cgroup))
+			return false;
+		if (p->service->has_storage && rg_each_element(o, has_type, (void *)p->type))
+			s->by_settings = false;
+	}
+	return true;
 }
 
 /* ---- processes ---- */
@@ -118,37 +134,37 @@ static bool expects_mount(const struct program *p, const char *folder)
 static bool is_of_unrelated_service(void *search, const char *cgroup)
 {
 	const struct program *all = (void *)programs.data;
-	struct search *s = search;
 
 	for (size_t i = 0; i < programs.len / sizeof(*all); i++)
-		if (!strcmp(all[i].cgroup, cgroup) && !expects_mount(&all[i], s->name)) {
-			s->service = all[i].service;
+		if (!strcmp(all[i].cgroup, cgroup) && is_unrelated(&all[i], search))
 			return true;
-		}
 	return false;
 }
 
-/* Servers of one kind, each with its own disk, often share settings that name the disks of all. */
-static bool reads(void *search, pid_t pid, bool writes)
+static bool reads(struct search *s, pid_t pid)
 {
-	struct search *s = search;
-
-	return load_programs() && mount_each_cgroup_of_process(pid, is_of_unrelated_service, s) &&
-	       (mount_is_served_by(pid, s->real) || mount_is_read_by(pid, s->real, !s->service->has_storage));
+	return pid > 0 && mount_each_cgroup_of_process(pid, is_of_unrelated_service, s) &&
+	       (mount_is_served_by(pid, s->real) || mount_is_read_by(pid, s->real, s->by_settings));
 }
 
-enum clu_answer preflight_unread_folder(const char *name, const char *real, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+enum clu_answer preflight_unread_folder(const char *name, const char *real, bool mounted, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	struct search s = { name, real, NULL };
-	pid_t reader;
+	struct search s = { .name = name, .real = real };
+	bool found = false;
+	DIR *proc;
 
-	if (!running.len)
+	if (!running.len || !mount_hidden_files(real, mounted))
 		return CLU_A_PRESENT;
-	preflight_allow_folder(name, real);
-	reader = mount_hidden_user(real, reads, &s);
-	preflight_allow_folder(NULL, NULL);
-	if (reader <= 0)
-		return reader ? CLU_A_UNKNOWN : CLU_A_PRESENT;
+	proc = load_programs() ? opendir("/proc") : NULL;
+	if (!proc)
+		return CLU_A_UNKNOWN;
+	preflight_allow_folder(name, real, mounted);
+	for (const struct dirent *e; !found && (e = readdir(proc));)
+		found = reads(&s, (pid_t)atol(e->d_name));
+	preflight_allow_folder(NULL, NULL, false);
+	closedir(proc);
+	if (!found)
+		return CLU_A_PRESENT;
 	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", s.service->name);
-	return CLU_A_READ;
+	return mounted ? CLU_A_COVERS : CLU_A_READ;
 }

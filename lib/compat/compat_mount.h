@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* <sys/mount.h> with fsopen() and fsconfig(), which glibc has since 2.36. */
+/* <sys/mount.h> with fsopen(), fsconfig() and open_tree(), which glibc has since 2.36. */
 #ifndef COMPAT_MOUNT_H
 #define COMPAT_MOUNT_H
 
@@ -18,6 +18,11 @@ static inline int fsopen(const char *type, unsigned flags)
 static inline int fsconfig(int fd, unsigned command, const char *key, const void *value, int aux)
 {
 	return (int)syscall(SYS_fsconfig, fd, command, key, value, aux);
+}
+
+static inline int open_tree(int folder, const char *path, unsigned flags)
+{
+	return (int)syscall(SYS_open_tree, folder, path, flags);
 }
 #endif
 

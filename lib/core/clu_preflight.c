@@ -130,8 +130,9 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		clu_buf_str(remedy, CLU_PREFLIGHT_UNSHARE);
 		return true;
 	}
-	if (r->answer == CLU_A_READ) {
-		clu_buf_printf(why, "%s: %s holds files that %s reads", r->resource, r->subject, r->detail);
+	if (r->answer == CLU_A_READ || r->answer == CLU_A_COVERS) {
+		clu_buf_printf(why, "%s: %s %s that %s reads", r->resource, r->subject,
+			r->answer == CLU_A_READ ? "holds files" : CLU_PREFLIGHT_COVERS, r->detail);
 		clu_buf_str(remedy, CLU_PREFLIGHT_UNHIDE);
 		return true;
 	}

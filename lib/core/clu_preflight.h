@@ -47,8 +47,10 @@ enum clu_question {
 
 #define CLU_PREFLIGHT_ROUTER_FILE "/etc/sysconfig/ha/lvs.cf" /* of an <lvs> without file= */
 #define CLU_PREFLIGHT_UNSHARE "give the service another address, or take this one out of the router's configuration on all nodes"
-#define CLU_PREFLIGHT_UNHIDE \
-	"move that service or its files, or choose another mount point; if it is to use the disk, name the disk's service in its with="
+#define CLU_PREFLIGHT_UNHIDE                                                                                         \
+	"choose another mount point, or take this folder out of that service's settings; if it is to use the disk, " \
+	"name the disk's service in its with="
+#define CLU_PREFLIGHT_COVERS "covers files"
 #define CLU_PREFLIGHT_LOOPBACK "starts before its address, and listens only on localhost"
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
@@ -76,6 +78,7 @@ enum clu_answer {
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u',
 	CLU_A_READ = 'r', /* another service reads the files in the mount point; the detail names it */
+	CLU_A_COVERS = 'v', /* the same, and the mount is there already */
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
 	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */

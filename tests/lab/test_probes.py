@@ -484,9 +484,36 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     sh(n1, "clusvcadm -d s")
     cluster.wait_service("service:d", owner="n1")
 
-    sh(n1, "clusvcadm -d d && clusvcadm -e s")
+    sh(n1, "clusvcadm -e s")
+    assert "d hides the files of another service on n1" in problems(n2)
+    sh(n1, "clusvcadm -d d && ! clusvcadm -e d && clusvcadm -r d -m n1 --force && clusvcadm -d d")
     assert put(n1, IP + reader, 'with="service:d" with_mode="soft"').code == 0
     sh(n1, "clusvcadm -e d")
+    assert "service:s reads" not in problems(n2)
+
+
+def test_a_reader_bars_no_failover_and_is_reported_after_it(cluster):
+    n1, n2 = cluster.lab.nodes
+    bind = '<bind-mount name="%s" source="%s" mountpoint="%s"/>'
+    services = {"base": ("", bind % ("self", "/var/opt", "/var/opt")), "d": ('depend="service:base"', DISK),
+                "own": ("", bind % ("empty", "/etc/default", "/var/empty"))}
+    for node in n1, n2:
+        sh(node, "mkdir -p /etc/site.d /var/opt/a /var/my-data/a /var/empty")
+        node.write("/etc/site.conf", "&include /etc/site.d\n")
+        node.write("/etc/site.d/a.conf", "path = /var/my-data\npath = /var/opt\npath = /var/empty\n")
+        node.write(UNITS + "site.service", "[Service]\nEnvironment=CONFIG=/etc/site.conf\n" + SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    for name, parts in services.items():
+        n1.write("/var/d.xml", '<service name="%s" autostart="0" %s>%s</service>' % (name, *parts))
+        sh(n1, "ccs_tool put --wait /var/d.xml && clusvcadm -e %s -m n2" % name)
+    assert put(n1, bind % ("b", "/etc/default", "/var/b") + '<systemd name="r" unit="site"/>').code == 0
+    cluster.wait_service("service:s", owner="n1")
+    assert "/var/my-data holds files" in problems(n1)
+    n2.crash()
+    for name in services:
+        cluster.wait_service("service:" + name, owner="n1", timeout=120)
+    said = problems(n1)
+    assert "/var/my-data covers files" in said and "/var/opt" not in said and "/var/empty" not in said
 
 
 def test_no_new_service_mounts_unseen_inside_the_disk_of_another(cluster):

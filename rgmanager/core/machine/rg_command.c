@@ -116,6 +116,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	rg_set_hides_data(&rg->cluster, s, 0);
 	rg_hand_back(rg, s);
+	s->spares_readers = s->planned;
 	rg_svc_arm(s, true);
 }
 
@@ -269,6 +270,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		rg_route_clear(s);
 		rg_route_aim(s, target);
 		rg_hand_back(rg, s);
+		s->spares_readers = s->planned && !m->force;
 		rg_svc_arm(s, true);
 		return;
 	}

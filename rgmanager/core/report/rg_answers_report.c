@@ -99,7 +99,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 		return q->res_id && (!rg_is_own_work(rg, q) || was_found_before(rg, s, ret));
 	}
 	if (q->uncertain || q->answer == CLU_A_PRESENT || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_HANGS ||
-		rg_is_own_work(rg, q))
+		q->answer == CLU_A_COVERS || rg_is_own_work(rg, q))
 		return false;
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };

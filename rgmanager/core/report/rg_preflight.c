@@ -349,7 +349,7 @@ static void begin(struct rg *rg)
 	p->began.stops = rg->stops;
 	schedule(rg, p->interval_ms);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
-		if (c->svcs[i]->owner == rg->self && c->svcs[i]->state == RG_STARTED)
+		if (c->svcs[i]->owner == rg->self && c->svcs[i]->state != RG_STOPPING)
 			clu_buf_printf(&p->run.context, "%c\t%s\n", CLU_Q_RUNNING, c->svcs[i]->name);
 		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
 		if (c->svcs[i]->policy && c->svcs[i]->state != RG_DISABLED && rg_may_inherit(c, c->svcs[i], rg->self))

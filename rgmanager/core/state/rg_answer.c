@@ -83,8 +83,7 @@ const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t n
 			(o->kind == RG_ACTIVE_THERE && (o->nodeid != nodeid || o->ability == RG_UNABLE) && o->nodeid != s->owner))
 			return o;
 		/* No agent refuses a mount over files that are only read. That answer may be wrong, so it bars no failover. */
-		if (o->kind == RG_CANNOT_START && o->outlasts_stop && o->nodeid == nodeid && s->state == RG_STOPPED &&
-			s->want == RG_W_RECOVER)
+		if (o->kind == RG_CANNOT_START && o->outlasts_stop && o->nodeid == nodeid && s->spares_readers && !s->owner)
 			return o;
 	}
 	return NULL;

@@ -119,6 +119,9 @@ static void findings(struct problems *p)
 		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_COVERS))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about, "%s hides the files of another service on %s",
 				service, node);
+		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_READ))
+			f = problem_add(p, PROBLEM_WARNING, "covers-files", about,
+				"A failover of %s would hide the files of another service on %s", service, node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

@@ -4,6 +4,7 @@
 
 #include "preflight_readers.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +20,7 @@
 struct program {
 	char cgroup[MOUNT_KEY_MAX];
 	const struct rg_policy *service;
-	const struct clu_res_type *type;
+	char family[MOUNT_KEY_MAX];
 };
 
 struct search {
@@ -47,9 +48,26 @@ static bool add_cgroup(void *program, const char *name)
 	return false;
 }
 
+/* The type of an agent. Of a unit or a script, the first word of its name: "mysql-a" and "mysql@b" are of one family. */
+static const char *family_of(const struct rg_resource *r, char ret[MOUNT_KEY_MAX])
+{
+	const char *name = r->res.type->name;
+	int len = 0;
+
+	if (clu_res_is(&r->res, CLU_RES_UNIT) || clu_res_is(&r->res, CLU_RES_SCRIPT))
+		name = basename(clu_res_value(&r->res, CLU_RES_SUBJECT) ?: "");
+	while (name && isalpha((unsigned char)name[len]))
+		len++;
+	snprintf(ret, MOUNT_KEY_MAX, "%.*s", len, name ?: "");
+	return ret;
+}
+
 static bool add_program(void *service, const struct rg_resource *r)
 {
-	return mount_each_cgroup_of_resource(r, add_cgroup, &(struct program){ .service = service, .type = r->res.type });
+	struct program p = { .service = service };
+
+	(void)family_of(r, p.family);
+	return mount_each_cgroup_of_resource(r, add_cgroup, &p);
 }
 
 /* Most mount points are empty, so cluster.conf is read only on demand. */
@@ -108,12 +126,14 @@ static bool has_cgroup(void *name, const struct rg_resource *r)
 	return mount_each_cgroup_of_resource(r, is_named, name);
 }
 
-static bool has_type(void *type, const struct rg_resource *r)
+static bool is_of_family(void *family, const struct rg_resource *r)
 {
-	return r->res.type == type;
+	char own[MOUNT_KEY_MAX];
+
+	return mount_is_program(NULL, r) && !strcmp(family_of(r, own), family);
 }
 
-/* Servers of one type, each with its own disk, often share settings that name the disks of all. */
+/* Servers of one family, each with its own disk, often share settings that name the disks of all. */
 static bool is_unrelated(const struct program *p, struct search *s)
 {
 	s->service = p->service;
@@ -123,7 +143,7 @@ static bool is_unrelated(const struct program *p, struct search *s)
 			continue;
 		if (allows_for(o, p->service) || allows_for(p->service, o) || rg_each_element(o, has_cgroup, (void *)p->cgroup))
 			return false;
-		if (p->service->has_storage && rg_each_element(o, has_type, (void *)p->type))
+		if (p->service->has_storage && rg_each_element(o, is_of_family, (void *)p->family))
 			s->by_settings = false;
 	}
 	return true;

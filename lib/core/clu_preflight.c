@@ -132,8 +132,9 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 	}
 	if (r->answer == CLU_A_READ || r->answer == CLU_A_COVERS) {
 		clu_buf_printf(why, "%s: %s %s that %s reads", r->resource, r->subject,
-			r->answer == CLU_A_READ ? "holds files" : CLU_PREFLIGHT_COVERS, r->detail);
-		clu_buf_str(remedy, CLU_PREFLIGHT_UNHIDE);
+			r->answer == CLU_A_READ ? CLU_PREFLIGHT_READ : CLU_PREFLIGHT_COVERS, r->detail);
+		clu_buf_str(remedy, r->answer == CLU_A_READ ? CLU_PREFLIGHT_FORCE
+							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -471,7 +471,7 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     assert put(n1, IP + reader).code == 0
     cluster.wait_service("service:s", owner="n1")
     assert "running on n2" in sh(n1, "clusvcadm -e d -m n1")
-    assert found in problems(n2)
+    assert "holds files that s reads" in problems(n2)
     sh(n1, "clusvcadm -d s; clustat --survival; clusvcadm -e s -m n1")
     done = n2.run("clusvcadm", "-r", "d", "-m", "n1")
     assert done.code and found in done.out + done.err, done
@@ -489,16 +489,18 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     sh(n1, "clusvcadm -d d && ! clusvcadm -e d && clusvcadm -r d -m n1 --force && clusvcadm -d d")
     assert put(n1, IP + reader, 'with="service:d" with_mode="soft"').code == 0
     sh(n1, "clusvcadm -e d")
-    assert "service:s reads" not in problems(n2)
+    assert "s reads" not in problems(n2)
 
 
 def test_a_reader_bars_no_failover_and_is_reported_after_it(cluster):
     n1, n2 = cluster.lab.nodes
     bind = '<bind-mount name="%s" source="%s" mountpoint="%s"/>'
-    services = {"base": ("", bind % ("self", "/var/opt", "/var/opt")), "d": ('depend="service:base"', DISK),
+    services = {"base": ("", bind % ("self", "/var/opt", "/var/opt")),
+                "d": ('depend="service:base"', DISK + '<systemd name="i" unit="idle"/>'),
                 "own": ("", bind % ("empty", "/etc/default", "/var/empty"))}
     for node in n1, n2:
         sh(node, "mkdir -p /etc/site.d /var/opt/a /var/my-data/a /var/empty")
+        node.write(UNITS + "idle.service", SLEEPER)
         node.write("/etc/site.conf", "&include /etc/site.d\n")
         node.write("/etc/site.d/a.conf", "path = /var/my-data\npath = /var/opt\npath = /var/empty\n")
         node.write(UNITS + "site.service", "[Service]\nEnvironment=CONFIG=/etc/site.conf\n" + SLEEPER)
@@ -508,7 +510,8 @@ def test_a_reader_bars_no_failover_and_is_reported_after_it(cluster):
         sh(n1, "ccs_tool put --wait /var/d.xml && clusvcadm -e %s -m n2" % name)
     assert put(n1, bind % ("b", "/etc/default", "/var/b") + '<systemd name="r" unit="site"/>').code == 0
     cluster.wait_service("service:s", owner="n1")
-    assert "/var/my-data holds files" in problems(n1)
+    said = problems(n1)
+    assert "A failover of d would hide" in said and "would not survive" not in said
     n2.crash()
     for name in services:
         cluster.wait_service("service:" + name, owner="n1", timeout=120)

@@ -562,7 +562,8 @@ const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t no
 	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
 
 	for (size_t i = 0; result && i < result->n_findings; i++)
-		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc))
+		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc) &&
+			!strstr(result->findings[i]->why, CLU_PREFLIGHT_READ))
 			return result->findings[i]->why;
 	return NULL;
 }

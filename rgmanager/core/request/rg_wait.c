@@ -190,7 +190,7 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 					      "disable %s with --force and enable it",
 			rg_node_name(rg, o->nodeid), s->name);
 	else if (o->kind == RG_SHARED_ADDRESS || o->kind == RG_CANNOT_START)
-		clu_buf_str(&remedy->text, o->kind == RG_SHARED_ADDRESS ? CLU_PREFLIGHT_UNSHARE : CLU_PREFLIGHT_UNHIDE);
+		clu_buf_str(&remedy->text, o->kind == RG_SHARED_ADDRESS ? CLU_PREFLIGHT_UNSHARE : CLU_PREFLIGHT_FORCE);
 	else if (o->kind == RG_ACTIVE_THERE)
 		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
 			rg_preflight_remedy(rg, o));

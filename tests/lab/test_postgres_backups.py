@@ -135,7 +135,7 @@ def test_the_timeline_of_a_restore_test_leads_no_copy_astray(repository, pair, e
         standby.do("stop")
         lab_postgres.prepare(standby.node, "standby")
         if event == "restore":
-            as_postgres(standby, f"{BACKREST} --type=none restore")
+            as_postgres(standby, f"{BACKREST} --type=standby restore")
         standby.do("start")
         standby.follow(primary)
     primary.hand_over(standby)

@@ -149,24 +149,49 @@ bool cman_doc_joined_plainly(void)
 	return plainly;
 }
 
-int cman_doc_plan(const struct clu_conf *conf, const char *node_name, const struct cman_overrides *over,
-		  struct cman_plan *plan, struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs)
+static int make_plan(struct cman_plan_in in, const char *node_name, struct cman_plan *plan, struct clu_buf *warns,
+	struct clu_buf *errs)
 {
 	static char keyfile[PATH_MAX], logfile[PATH_MAX];
-	struct cman_plan_in in = { .conf = conf, .over = *over, .default_keyfile = keyfile, .default_logfile = logfile,
-				   .resolve = cman_name_resolve };
-	int faults;
 
 	snprintf(keyfile, sizeof(keyfile), "%s/corosync.key", clu_path(CLU_PATH_KEYS));
 	snprintf(logfile, sizeof(logfile), "%s/corosync.log", clu_path(CLU_PATH_LOG));
-	in.own_name = cman_name_own(conf, node_name, errs);
+	in.default_keyfile = keyfile;
+	in.default_logfile = logfile;
+	in.own_name = cman_name_own(in.conf, node_name, errs);
 	if (!in.own_name)
 		return -ENOENT;
 	in.fitness_command = HAWSER_SBIN_DIR "/fence_tool fitness";
-	faults = cman_plan_make(&in, plan, errs, warns);
-	if (!faults)
-		faults = cman_conf_write(plan, text, errs, warns);
-	return faults ? -EINVAL : 0;
+	return cman_plan_make(&in, plan, errs, warns) ? -EINVAL : 0;
+}
+
+int cman_doc_plan(const struct clu_conf *conf, const char *node_name, const struct cman_overrides *over,
+		  struct cman_plan *plan, struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs)
+{
+	const struct cman_plan_in in = { .conf = conf, .over = *over, .resolve = cman_name_resolve };
+	int r = make_plan(in, node_name, plan, warns, errs);
+
+	return !r && cman_conf_write(plan, text, errs, warns) ? -EINVAL : r;
+}
+
+static int resolve_or_skip(void *any_skipped, const char *name, char *ret, size_t size)
+{
+	if (cman_name_resolve(NULL, name, ret, size) < 0) {
+		*ret = '\0';
+		*(bool *)any_skipped = true;
+	}
+	return 0;
+}
+
+bool cman_doc_plan_in_part(const struct clu_conf *conf, const char *node_name, struct cman_plan *plan)
+{
+	bool any_skipped = false;
+	const struct cman_plan_in in = { .conf = conf, .over = CMAN_NO_OVERRIDES, .resolve = resolve_or_skip, .ctx = &any_skipped };
+	struct clu_buf of_whole_plan = CLU_BUF_INIT;
+	int r = make_plan(in, node_name, plan, &of_whole_plan, &of_whole_plan);
+
+	clu_buf_free(&of_whole_plan);
+	return !r && any_skipped;
 }
 
 int cman_doc_plan_running(const struct cman_info *info, const struct clu_conf *conf, struct cman_plan *plan,

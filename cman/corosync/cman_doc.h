@@ -25,7 +25,10 @@ uint64_t cman_doc_version(void);
 int cman_doc_plan(const struct clu_conf *conf, const char *node_name, const struct cman_overrides *over,
 	struct cman_plan *plan, struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs);
 
-/* The same for the node that runs here now, with what it was joined with on the command line. */
+/* A plan in which unknown names have the address "". false: no name is unknown, or the document has other faults. */
+bool cman_doc_plan_in_part(const struct clu_conf *conf, const char *node_name, struct cman_plan *plan);
+
+/* As cman_doc_plan(), for the node that runs here now, with what it was joined with on the command line. */
 struct cman_info;
 int cman_doc_plan_running(const struct cman_info *info, const struct clu_conf *conf, struct cman_plan *plan,
 	struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs);

@@ -191,6 +191,11 @@ static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_c
 	if (r < 0)
 		return r;
 	r = cman_doc_plan(*ret_conf, o->node_name, &o->over, plan, text, warns, errs);
+	if (r < 0 && !o->check_only && !cman_over_any(&o->over) && cman_boot_is_outdated(*ret_conf, o->node_name, plan)) {
+		clu_buf_free(errs);
+		clu_buf_free(text); /* take_newer() brings it */
+		return 0;
+	}
 	if (r < 0 && !o->check_only)
 		clu_buf_str(errs, "if the running cluster has a corrected cluster.conf, copy it from a member, and restart hawser.target\n");
 	return r;
@@ -241,7 +246,7 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 	if (r < 0)
 		return r;
 	best = cman_peer_best(plan, peers);
-	if (best < 0 || !cman_conf_is_whole(clu_buf_text(text), digest) || !strcmp(digest, peers[best].facts.digest))
+	if (best < 0 || (text->len && (!cman_conf_is_whole(clu_buf_text(text), digest) || !strcmp(digest, peers[best].facts.digest))))
 		return 0;
 	if (cman_over_any(&plan->over)) {
 		/* Values of the command line make the difference, or are not worth a second look. */
@@ -335,8 +340,11 @@ int cman_join(const struct cman_join_opts *given)
 		goto out;
 	if (o->wait_link && o->until_ms != CMAN_FOREVER)
 		o->until_ms += cman_now_ms() - begun;
-	if ((!o->bare && take_newer(&plan, &text, &errs) < 0) ||
-	    cman_doc_write(&plan, &text, true, path, sizeof(path), &errs) < 0)
+	if (!o->bare && take_newer(&plan, &text, &errs) < 0)
+		goto out;
+	if (!text.len)
+		clu_buf_str(&errs, "a name in cluster.conf has no address, and the member with a later version no longer answers: try again\n");
+	if (!text.len || cman_doc_write(&plan, &text, true, path, sizeof(path), &errs) < 0)
 		goto out;
 	rc = start_and_wait(o, &plan, path, &errs);
 out:

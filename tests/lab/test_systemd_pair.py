@@ -78,6 +78,22 @@ def test_a_boot_waits_for_late_names(cluster):
     assert owner_and_standby(cluster) == (owner, standby)
 
 
+def test_a_boot_needs_no_name_that_the_running_cluster_has_dropped(cluster):
+    owner, standby = owner_and_standby(cluster)
+    conf, boots = "/etc/cluster/cluster.conf", standby.boots()
+    agreed = owner.read(conf)
+    standby.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
+    standby.write(conf, agreed.replace('two_node="1"', "").replace(
+        "</clusternodes>", '<clusternode name="typo" nodeid="9"%s</clusternodes>'
+        % ('><altname name="typo2"/></clusternode>' if "<altname" in agreed else "/>")), 0o640)
+    owner.write("/var/next.conf", lab_conf.raise_version(agreed))
+    owner.run("ccs_tool", "update", "/var/next.conf", timeout=60, check=True)
+    standby.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: standby.boots() > boots and standby.is_up(), "the reboot", timeout=120)
+    wait_for(lambda: standby.read(conf) == owner.read(conf), "the corrected file", timeout=60)
+    assert owner_and_standby(cluster) == (owner, standby)
+
+
 def test_a_frozen_service_runs_on_through_a_start_whose_links_are_late(cluster):
     owner, standby = owner_and_standby(cluster)
     router = owner.pids_of("lvsd")

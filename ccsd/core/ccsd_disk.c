@@ -61,7 +61,7 @@ static void start_aside(struct ccsd_core *c, struct ccsd_doc *doc, struct clu_ou
 	struct clu_buf path = CLU_BUF_INIT;
 
 	clu_buf_printf(&path, "%s.unknown-v%llu", c->conf_path, (unsigned long long)doc->version);
-	start(c, CCSD_STORE_ASIDE, clu_buf_text(&path), doc->data, doc->len, CONF_MODE, doc, 0, out);
+	start(c, CCSD_STORE_ASIDE, clu_buf_text(&path), doc->data, doc->len, CONF_MODE | CLU_STORE_BACKUP, doc, 0, out);
 	clu_buf_free(&path);
 }
 

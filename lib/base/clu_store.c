@@ -93,6 +93,26 @@ out:
 	return r;
 }
 
+int clu_store_backup(const char *path)
+{
+	struct stat file, other;
+	char name[PATH_MAX];
+
+	if (lstat(path, &file) < 0)
+		return errno == ENOENT ? 0 : -errno;
+	if (!S_ISREG(file.st_mode))
+		return 0;
+	for (unsigned n = 1;; n++) {
+		if ((size_t)snprintf(name, sizeof(name), "%s.~%u~", path, n) >= sizeof(name))
+			return -ENAMETOOLONG;
+		if (lstat(name, &other) < 0)
+			return link(path, name) < 0 ? -errno : 0;
+		/* The write after an earlier call has failed. */
+		if (other.st_ino == file.st_ino)
+			return 0;
+	}
+}
+
 int clu_store_settle(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK), dir, r = 0;

@@ -16,6 +16,8 @@
  * is there, whole, but may be lost with the power. Leftover temporary files of a crash are replaced.
  */
 int clu_store_write(const char *path, const void *data, size_t len, mode_t mode);
+/* Gives the file a second name, the first free PATH.~N~. A following write makes that durable. 0 also without such a file. */
+int clu_store_backup(const char *path);
 /* Appends the content to ret; at most max bytes (-EFBIG). */
 int clu_store_read(const char *path, size_t max, struct clu_buf *ret);
 /*

@@ -97,6 +97,7 @@ void clu_out_notify(struct clu_out *out, const void *data, size_t len);
 void clu_out_run(struct clu_out *out, const struct clu_run *run);
 void clu_out_kill(struct clu_out *out, uint64_t id);
 void clu_out_gate(struct clu_out *out, uint64_t id, bool open);
+#define CLU_STORE_BACKUP (1u << 16) /* in a mode: a file that is there already is kept as PATH.~N~ */
 void clu_out_store(struct clu_out *out, uint64_t id, const char *path, const void *data, size_t len,
 	uint32_t mode);
 void clu_out_note(struct clu_out *out, enum clu_level level, const char *event, const char *object,

@@ -77,6 +77,13 @@ static void job_free(struct job *j)
 	free(j);
 }
 
+static int store(const struct job *j)
+{
+	int r = j->mode & CLU_STORE_BACKUP ? clu_store_backup(j->text) : 0;
+
+	return r < 0 ? r : clu_store_write(j->text, j->data, j->len, j->mode & ~CLU_STORE_BACKUP);
+}
+
 /* ---- in the thread: no log, no shell ---- */
 
 static void *worker_main(void *data)
@@ -97,7 +104,7 @@ static void *worker_main(void *data)
 		if (j->kill_node)
 			j->cs = clu_shell_kill_corosync(j->self, j->nodeid, j->ring_seq, j->text);
 		else
-			j->result = clu_store_write(j->text, j->data, j->len, j->mode);
+			j->result = store(j);
 		(void)pthread_mutex_lock(&w->lock);
 		list_add(&w->done, j);
 		(void)eventfd_write(w->event, 1);

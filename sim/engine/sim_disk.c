@@ -2,12 +2,15 @@
 #include "sim_disk.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define MS 1000u
 #define JOURNAL_US (5000u * MS)		/* the kernel writes renames by itself after this time */
 #define LYING_US (60000u * MS)
+#define BACKUP_NAME "%s.~%u~"
+#define BACKUP_MAX 256
 
 struct sim_file {
 	struct sim_file *next;
@@ -249,6 +252,29 @@ static void fire_step(struct sim_world *w, struct sim_event *e)
 	}
 }
 
+const void *sim_file_backup(const struct sim_world *w, unsigned node, const char *path, unsigned n, size_t *ret_len)
+{
+	char name[BACKUP_MAX];
+
+	snprintf(name, sizeof(name), BACKUP_NAME, path, n);
+	return sim_file_get(w, node, n ? name : path, ret_len);
+}
+
+static void make_backup(struct sim_world *w, unsigned node, const char *path)
+{
+	const struct sim_file *old = file_find(&w->node[node], path);
+	char name[BACKUP_MAX];
+	unsigned n = 1;
+	size_t len;
+
+	if (!old || !old->data)
+		return;
+	while (sim_file_backup(w, node, path, n, &len))
+		n++;
+	snprintf(name, sizeof(name), BACKUP_NAME, path, n);
+	make_safe(file_rename(w, &w->node[node], name, old->data, old->len));
+}
+
 void sim_disk_store(struct sim_world *w, unsigned node, enum sim_daemon_kind k, const struct clu_action *a)
 {
 	size_t path_len = strlen(a->u.store.path) + 1;
@@ -258,6 +284,8 @@ void sim_disk_store(struct sim_world *w, unsigned node, enum sim_daemon_kind k, 
 	e.data = malloc(e.len);
 	if (!e.data)
 		abort();
+	if (a->u.store.mode & CLU_STORE_BACKUP)
+		make_backup(w, node, a->u.store.path);
 	memcpy(e.data, a->u.store.path, path_len);
 	memcpy((char *)e.data + path_len, a->u.store.data, a->u.store.len);
 	next_step(w, &e, STEP_WRITE);

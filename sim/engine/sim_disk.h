@@ -45,6 +45,8 @@ const void *sim_file_safe(const struct sim_world *w, unsigned node, const char *
 /* As clu_store_settle() does: what a daemon reads at its start is made safe first. */
 void sim_disk_settle(struct sim_world *w, unsigned node, const char *path);
 void sim_file_remove(struct sim_world *w, unsigned node, const char *path);
+/* The nth file that CLU_STORE_BACKUP has kept; 0: the file itself. */
+const void *sim_file_backup(const struct sim_world *w, unsigned node, const char *path, unsigned n, size_t *ret_len);
 void sim_disk_free(struct sim_node *n);
 
 #endif

@@ -37,10 +37,11 @@ static bool is_kept_aside(const struct sim_world *w, const struct committed *c)
 	for (uint64_t v = c->version; w->quorum.alone && v < c->version + LATER_VERSIONS; v++) {
 		snprintf(path, sizeof(path), "/etc/cluster/cluster.conf.unknown-v%" PRIu64, v);
 		for (unsigned i = 1; i <= w->n_nodes; i++) {
-			const void *data = sim_file_get(w, i, path, &len);
+			const void *data;
 
-			if (data && (v > c->version || sim_document(data, len).hash == c->hash))
-				return true;
+			for (unsigned n = 0; (data = sim_file_backup(w, i, path, n, &len)); n++)
+				if (v > c->version || sim_document(data, len).hash == c->hash)
+					return true;
 		}
 	}
 	return false;

@@ -180,10 +180,12 @@ def test_a_restart_of_all_sends_no_unsent_edit(nodes):
     wait_for(lambda: all(lab_ccsd.history(node) for node in nodes), "the history of version 1")
     save_edit(n1, edit)
     save_edit(n2, "<cluster")
+    n2.write(CONF + ".unknown-v0", "<earlier")
     restart_all_ccsd(nodes)
     wait_for(lambda: {node.read(CONF) for node in nodes} == {agreed}, "the agreed file on all nodes")
     wait_version(nodes, 1)
     assert n1.read(CONF + ".unknown-v2") == edit and n2.read(CONF + ".unknown-v0") == "<cluster"
+    assert n2.read(CONF + ".unknown-v0.~1~") == "<earlier"
     wait_for(lambda: not is_marked(n1), "the mark to end with the edit")
     save_edit(n1, edit)
     n2.write(CONF, edit, 0o640)

@@ -194,6 +194,17 @@ def add_node(admin: Admin) -> None:
             admin.read_conf(node)
         admin.copy(node, spare, os.path.dirname(CLUSTER_CONF))
         start_nodes(admin, [spare], "enable", "--now")
+        if site.shape.outside and spare in site.domain():
+            return_to_domains(admin, spare)
+
+
+def return_to_domains(admin: Admin, node: Any) -> None:
+    """delnode has taken the node out of the restricted domains, and addnode does not put it back."""
+    conf = copy.deepcopy(admin.site.conf)
+    for domain in conf.findall("rm//failoverdomain[@restricted='1']"):
+        domain.append(domain.makeelement("failoverdomainnode", {"name": node.name, "priority": "9"}))
+    admin.right_conf = conf
+    life_updates.send(admin, conf)
 
 
 @step

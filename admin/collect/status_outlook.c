@@ -7,6 +7,7 @@
 #include "clu_client.h"
 #include "clu_clock.h"
 #include "clu_fence_plan.h"
+#include "clu_preflight.h"
 #include "clu_table.h"
 #include "clu_votes.h"
 #include "problems_parts.h"
@@ -127,6 +128,21 @@ json_t *status_mark_unarmed(json_t *fence)
 	return fence;
 }
 
+/* Of a finding that fails no start; else NULL. */
+static const char *harm_of(const Hawser__RgFinding *f)
+{
+	switch (f->answer) {
+	case CLU_A_LOOPBACK:
+		return "unreachable";
+	case CLU_A_COVERS:
+		return "covers";
+	case CLU_A_READ:
+		return "would-cover";
+	default:
+		return NULL;
+	}
+}
+
 static json_t *findings_json(const Hawser__RgOutlook *o)
 {
 	json_t *findings = json_array();
@@ -135,10 +151,10 @@ static json_t *findings_json(const Hawser__RgOutlook *o)
 		const Hawser__RgFinding *f = o->findings[i];
 
 		json_array_append_new(findings,
-			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*, s:o*}", "service", clu_json_text(f->svc), "node",
+			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*, s:o*, s:s*}", "service", clu_json_text(f->svc), "node",
 				name_of(o, f->nodeid), "why", clu_json_text(f->why), "remedy", clu_json_text(f->remedy), "file",
 				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from),
-				"at_boot", f->at_boot ? json_true() : NULL));
+				"at_boot", f->at_boot ? json_true() : NULL, "harm", harm_of(f)));
 	}
 	return findings;
 }

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Would the cluster survive the loss of each node? By the votes, the last fence_check, and rgmanager's outlook. */
-#include <string.h>
-
 #include "clu_preflight.h"
 #include "problems_parts.h"
 
@@ -114,12 +112,12 @@ static void findings(struct problems *p)
 		if (is_set(item, "at_boot"))
 			f = problem_add(p, PROBLEM_FAULT, "starts-at-boot", about, "%s starts a part of %s by itself",
 				node, service);
-		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_LOOPBACK))
+		else if (text_is(item, "harm", "unreachable"))
 			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client can reach %s on %s", service, node);
-		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_COVERS))
+		else if (text_is(item, "harm", "covers"))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about, "%s hides the files of another service on %s",
 				service, node);
-		else if (strstr(text_of(item, "why"), CLU_PREFLIGHT_READ))
+		else if (text_is(item, "harm", "would-cover"))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about,
 				"A failover of %s would hide the files of another service on %s", service, node);
 		else if (*service)

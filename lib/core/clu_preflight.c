@@ -113,7 +113,8 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
 		{ CLU_A_ACTIVE, "is active outside of the cluster's control",
 			"stop, unmount or remove it by hand, and keep it from starting by itself" },
-		{ CLU_A_LOOPBACK, CLU_PREFLIGHT_LOOPBACK, "in cluster.conf, move the address out of the server, and put it before it" },
+		{ CLU_A_LOOPBACK, "starts before its address, and listens only on localhost",
+			"in cluster.conf, move the address out of the server, and put it before it" },
 		{ CLU_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 
@@ -132,7 +133,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 	}
 	if (r->answer == CLU_A_READ || r->answer == CLU_A_COVERS) {
 		clu_buf_printf(why, "%s: %s %s that %s reads", r->resource, r->subject,
-			r->answer == CLU_A_READ ? CLU_PREFLIGHT_READ : CLU_PREFLIGHT_COVERS, r->detail);
+			r->answer == CLU_A_READ ? "holds files" : "covers files", r->detail);
 		clu_buf_str(remedy, r->answer == CLU_A_READ ? CLU_PREFLIGHT_FORCE
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
 		return true;

@@ -51,9 +51,6 @@ enum clu_question {
 	"choose another mount point, or take this folder out of that service's settings; if it is to use the disk, " \
 	"name the disk's service in its with="
 #define CLU_PREFLIGHT_FORCE CLU_PREFLIGHT_UNHIDE "; clusvcadm -r with --force mounts the disk all the same"
-#define CLU_PREFLIGHT_READ "holds files"
-#define CLU_PREFLIGHT_COVERS "covers files"
-#define CLU_PREFLIGHT_LOOPBACK "starts before its address, and listens only on localhost"
 #define CLU_PREFLIGHT_NONE "-" /* an empty argument */
 #define CLU_PREFLIGHT_USUAL_POSTGRES "postgresql@*-main" /* as a unit: that of the server which the package has made */
 /* The third argument for a device, the second for a volume: the name may mean one of the node's own, which does not count. */

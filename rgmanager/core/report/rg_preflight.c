@@ -200,6 +200,7 @@ static void add_finding(struct rg *rg, struct findings *all, const char *svc, co
 	f.svc = (char *)svc;
 	f.at_boot = q && q->answer == CLU_A_AT_BOOT;
 	f.stops = q && q->question == CLU_Q_DAEMON;
+	f.answer = q ? q->answer : 0;
 	f.digest = q ? q->digest : 0;
 	if (all->n++ < MAX_FINDINGS)
 		clu_pb_add(&all->packed, CLU_PB_FIELD(rg_preflight, findings), &f.base, NULL);
@@ -563,7 +564,7 @@ const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t no
 
 	for (size_t i = 0; result && i < result->n_findings; i++)
 		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc) &&
-			!strstr(result->findings[i]->why, CLU_PREFLIGHT_READ))
+			result->findings[i]->answer != CLU_A_READ)
 			return result->findings[i]->why;
 	return NULL;
 }

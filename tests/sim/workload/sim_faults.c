@@ -62,7 +62,8 @@ static bool run_reboot(struct sim_world *w, const struct sim_fault *f)
 {
 	if (!run_crash(w, f))
 		return false;
-	(void)sim_at(w, f->num[0], fire_boot, f->node, NULL, 0);
+	/* Void after an earlier boot: it would switch on a machine that a fence agent has switched off since. */
+	sim_at(w, f->num[0], fire_boot, f->node, NULL, 0)->boot = w->node[f->node].boot;
 	return true;
 }
 

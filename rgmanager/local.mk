@@ -42,7 +42,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
 	rgmanager/core/machine/rg_machine_priv.h rgmanager/core/machine/rg_maintenance.c rgmanager/core/machine/rg_migrate.c \
 	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/compat/rg_proto.c \
-	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_sighting.c \
+	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_readers.c \
+	rgmanager/core/machine/rg_sighting.c \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
 	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \

@@ -128,7 +128,7 @@ json_t *status_mark_unarmed(json_t *fence)
 	return fence;
 }
 
-/* Of a finding that fails no start; else NULL. */
+/* Of a finding that is no lack of the node; else NULL. */
 static const char *harm_of(const Hawser__RgFinding *f)
 {
 	switch (f->answer) {

@@ -119,7 +119,7 @@ static void findings(struct problems *p)
 				service, node);
 		else if (text_is(item, "harm", "would-cover"))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about,
-				"A failover of %s would hide the files of another service on %s", service, node);
+				"%s does not start on %s, where it would hide the files of another service", service, node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

@@ -161,16 +161,16 @@ static bool is_of_unrelated_service(void *search, const char *cgroup)
 	return false;
 }
 
-static bool reads(struct search *s, pid_t pid)
+static bool is_further_reader(struct search *s, pid_t pid, const char *known)
 {
 	return pid > 0 && mount_each_cgroup_of_process(pid, is_of_unrelated_service, s) &&
+	       !clu_preflight_share_name(known, s->service->name) &&
 	       (mount_is_served_by(pid, s->real) || mount_is_read_by(pid, s->real, s->by_settings));
 }
 
 enum clu_answer preflight_unread_folder(const char *name, const char *real, bool mounted, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	struct search s = { .name = name, .real = real };
-	bool found = false;
 	DIR *proc;
 
 	if (!running.len || !mount_hidden_files(real, mounted))
@@ -179,12 +179,13 @@ enum clu_answer preflight_unread_folder(const char *name, const char *real, bool
 	if (!proc)
 		return CLU_A_UNKNOWN;
 	preflight_allow_folder(name, real, mounted);
-	for (const struct dirent *e; !found && (e = readdir(proc));)
-		found = reads(&s, (pid_t)atol(e->d_name));
+	*detail = '\0';
+	for (const struct dirent *e; (e = readdir(proc));)
+		if (is_further_reader(&s, (pid_t)atol(e->d_name), detail))
+			clu_preflight_add_names(detail, s.service->name);
 	preflight_allow_folder(NULL, NULL, false);
 	closedir(proc);
-	if (!found)
+	if (!*detail)
 		return CLU_A_PRESENT;
-	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", s.service->name);
 	return mounted ? CLU_A_COVERS : CLU_A_READ;
 }

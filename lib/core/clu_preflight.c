@@ -132,8 +132,8 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		return true;
 	}
 	if (r->answer == CLU_A_READ || r->answer == CLU_A_COVERS) {
-		clu_buf_printf(why, "%s: %s %s that %s reads", r->resource, r->subject,
-			r->answer == CLU_A_READ ? "holds files" : "covers files", r->detail);
+		clu_buf_printf(why, "%s: %s %s that %s read%s", r->resource, r->subject,
+			r->answer == CLU_A_READ ? "holds files" : "covers files", r->detail, strchr(r->detail, ',') ? "" : "s");
 		clu_buf_str(remedy, r->answer == CLU_A_READ ? CLU_PREFLIGHT_FORCE
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
 		return true;
@@ -196,6 +196,14 @@ static const char *next_name(const char *list)
 {
 	list += strcspn(list, ",");
 	return *list ? list + 1 : NULL;
+}
+
+void clu_preflight_add_names(char list[CLU_PREFLIGHT_DETAIL_MAX], const char *names)
+{
+	size_t len = strlen(list);
+
+	if (*names && strcmp(list, names) != 0 && len + (len > 0) + strlen(names) < CLU_PREFLIGHT_DETAIL_MAX)
+		(void)stpcpy(stpcpy(list + len, len ? "," : ""), names);
 }
 
 bool clu_preflight_share_name(const char *list, const char *other_list)

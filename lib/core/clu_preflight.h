@@ -76,7 +76,7 @@ enum clu_answer {
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u',
-	CLU_A_READ = 'r', /* another service reads the files in the mount point; the detail names it */
+	CLU_A_READ = 'r', /* other services read the files in the mount point; the detail lists them */
 	CLU_A_COVERS = 'v', /* the same, and the mount is there already */
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
@@ -121,5 +121,7 @@ void clu_preflight_end_router(const char *file, const char *config, struct clu_b
 bool clu_preflight_share_name(const char *list, const char *other_list); /* of two with= lists */
 /* The reverse of clu_preflight_quote(), in place. The list ends with NULL, and the caller frees it. NULL: out of memory. */
 char **clu_preflight_unquote(char *argument);
+/* Appends names to a list with commas, if they fit. */
+void clu_preflight_add_names(char list[CLU_PREFLIGHT_DETAIL_MAX], const char *names);
 
 #endif

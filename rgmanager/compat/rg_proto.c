@@ -75,7 +75,7 @@ static void drop_answers(struct rg_cluster *c)
 	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		c->svcs[i]->round = c->svcs[i]->n_obstacles = c->svcs[i]->hides_data = 0;
-		c->svcs[i]->planned = c->svcs[i]->deferred = c->svcs[i]->spares_readers = false;
+		c->svcs[i]->planned = c->svcs[i]->deferred = c->svcs[i]->req_force = false;
 	}
 }
 

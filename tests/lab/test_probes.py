@@ -473,8 +473,10 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     assert "running on n2" in sh(n1, "clusvcadm -e d -m n1")
     assert "holds files that s reads" in problems(n2)
     sh(n1, "clusvcadm -d s; clustat --survival; clusvcadm -e s -m n1")
-    done = n2.run("clusvcadm", "-r", "d", "-m", "n1")
-    assert done.code and found in done.out + done.err, done
+    for service, node in ("d", "n1"), ("s", "n2"):
+        done = n2.run("clusvcadm", "-r", service, "-m", node)
+        assert done.code and found in done.out + done.err, done
+    assert "running on n1" in sh(n2, "clusvcadm -d s && clusvcadm -e s")
 
     sh(n1, "clusvcadm -d d && clusvcadm --drain n2")
     done = n1.run("clusvcadm", "-e", "d")
@@ -492,7 +494,7 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     assert "s reads" not in problems(n2)
 
 
-def test_a_reader_bars_no_failover_and_is_reported_after_it(cluster):
+def test_a_failover_covers_no_files_of_another_service(cluster):
     n1, n2 = cluster.lab.nodes
     bind = '<bind-mount name="%s" source="%s" mountpoint="%s"/>'
     services = {"base": ("", bind % ("self", "/var/opt", "/var/opt")),
@@ -511,12 +513,29 @@ def test_a_reader_bars_no_failover_and_is_reported_after_it(cluster):
     assert put(n1, bind % ("b", "/etc/default", "/var/b") + '<systemd name="r" unit="site"/>').code == 0
     cluster.wait_service("service:s", owner="n1")
     said = problems(n1)
-    assert "A failover of d would hide" in said and "would not survive" not in said
+    assert "d does not start on n1" in said and "would not survive" in said
     n2.crash()
-    for name in services:
+    for name in "base", "own":
         cluster.wait_service("service:" + name, owner="n1", timeout=120)
+    n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "ExecStopPost=/usr/bin/env -i sleep 4\n")
+    sh(n1, "systemctl daemon-reload && clusvcadm -R s")
+    assert "with --force" in " ".join(n1.run("clusvcadm", "--why", "d").out.split())
+    assert not is_mounted(n1, "/var/my-data")
+    sh(n1, "clusvcadm -r d --force && clusvcadm -R d")
     said = problems(n1)
     assert "/var/my-data covers files" in said and "/var/opt" not in said and "/var/empty" not in said
+
+
+def test_no_move_stops_a_follower_that_would_not_start(cluster):
+    n1, n2 = cluster.lab.nodes
+    n1.write(UNITS + "idle.service", SLEEPER)
+    n1.write("/var/f.xml", '<service name="f" with="service:s"><systemd name="i" unit="idle"/></service>')
+    assert put(n1, IP).code == 0
+    sh(n1, "systemctl daemon-reload && ccs_tool put --force --wait /var/f.xml")
+    cluster.wait_service("service:f", owner="n1")
+    done = n2.run("clusvcadm", "-r", "s")
+    assert done.code and "idle" in done.out + done.err and is_active(n1, "idle"), done
+    assert "running on n2" in sh(n2, "clusvcadm -r s --force")
 
 
 def test_no_new_service_mounts_unseen_inside_the_disk_of_another(cluster):

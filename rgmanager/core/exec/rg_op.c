@@ -396,6 +396,7 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 	enum rg_op_kind kind = op->kind;
 	bool result = !op->abort;
 
+	rg->starts += kind == RG_OP_START || kind == RG_OP_DELTA;
 	rg->stops += (kind == RG_OP_STOP || kind == RG_OP_DELTA) && op->plan.n;
 	switch (kind) {
 	case RG_OP_START:

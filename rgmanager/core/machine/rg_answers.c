@@ -124,6 +124,7 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 		s->gains |= gains;
 		s->keeps_node = false;
 		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
+		rg_obstacles_drop(s, 0, RG_FILES_COVERED);
 		if (p && (s->planned || s->state == RG_STOPPED || gains))
 			rg_plan_answers(rg, s);
 	}
@@ -161,7 +162,7 @@ void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struc
 {
 	Hawser__RgObstacle one = { PROTOBUF_C_MESSAGE_INIT(&hawser__rg_obstacle__descriptor), .svc = (char *)(s ? s->name : ""),
 		.nodeid = o->nodeid, .kind = o->kind, .ability = o->ability, .shortfall = o->shortfall, .why = (char *)o->why,
-		.resource = o->resource, .outlasts_stop = o->outlasts_stop };
+		.resource = o->resource, .outlasts_stop = o->outlasts_stop, .services = (char *)o->services };
 
 	clu_pb_add(ret, CLU_PB_FIELD(rg_obstacles, list), &one.base, NULL);
 }
@@ -213,9 +214,10 @@ int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t 
 		const Hawser__RgObstacle *e = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
 		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, (uint32_t)e->resource,
-			e->outlasts_stop, "" };
+			e->outlasts_stop, "", "" };
 
 		snprintf(o.why, sizeof(o.why), "%s", e->why);
+		snprintf(o.services, sizeof(o.services), "%s", e->services);
 		if (e->kind >= RG_NOBSTACLES || e->ability > RG_UNABLE || !rg->cluster.rm)
 			continue;
 		if (of_file)

@@ -18,6 +18,7 @@ static void hold(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__R
 	s->req_verb = m->code;
 	s->req_node = from;
 	s->req_asked = m->nodeid;
+	s->req_force = m->force && rg_has(&rg->cluster, RG_F_ANSWERS);
 	s->req_ticket = m->number;
 }
 
@@ -116,7 +117,6 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	rg_set_hides_data(&rg->cluster, s, 0);
 	rg_hand_back(rg, s);
-	s->spares_readers = s->planned;
 	rg_svc_arm(s, true);
 }
 
@@ -193,7 +193,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target, bool force, char text[RG_WHY_MAX],
 	const char **why)
 {
-	const struct rg_obstacle *o = target ? rg_move_obstacle(s, target) : NULL;
+	const struct rg_obstacle *o = target ? rg_move_obstacle(&rg->cluster, s, target) : NULL;
 
 	if (!o || o->kind == RG_START_HAS_FAILED || (force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
 		return RG_ESUCCESS;
@@ -270,7 +270,6 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		rg_route_clear(s);
 		rg_route_aim(s, target);
 		rg_hand_back(rg, s);
-		s->spares_readers = s->planned && !m->force;
 		rg_svc_arm(s, true);
 		return;
 	}

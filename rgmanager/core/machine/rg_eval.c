@@ -546,6 +546,7 @@ void rg_evaluate(struct rg *rg)
 	rg_definitions_advance(rg);
 	rg_maintenance_advance(rg);
 	rg_elections_review(rg);
+	rg_readers_review(rg);
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
 	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)

@@ -163,7 +163,7 @@ struct rg {
 	struct rg_preflight *preflight; /* NULL: opt.preflight is not set */
 	unsigned answers_under_way; /* own RG_M_ANSWERS */
 	bool any_tracked; /* a service has had a `tracked` */
-	uint64_t stops; /* counts the operations that may have stopped a resource here */
+	uint64_t stops, starts; /* count the operations that may have stopped or started a resource here */
 	struct rg_losses *losses; /* the last answers of rg_loss.c */
 	uint64_t changes; /* counts the events that may have changed the status */
 	struct rg_stats stats;

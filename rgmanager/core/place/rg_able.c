@@ -14,16 +14,46 @@ static enum rg_ability tracked_ability(const struct rg_svc *s, uint32_t nodeid)
 	return o ? o->ability : RG_ABLE;
 }
 
-const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid)
+static const struct rg_obstacle *own_move_obstacle(const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_obstacle *o = rg_active_elsewhere(s, nodeid);
 	enum rg_ability own = tracked_ability(s, s->owner);
 
 	/* A router without its link counts as down. */
 	for (enum rg_obstacle_kind kind = RG_DATA_IN_USE; !o && kind < RG_NOBSTACLES; kind++)
-		if (kind == RG_TRACKED ? tracked_ability(s, nodeid) > own : kind != RG_CANNOT_START || own != RG_UNABLE)
+		if (kind == RG_TRACKED ? tracked_ability(s, nodeid) > own
+				       : (kind != RG_CANNOT_START && kind != RG_FILES_COVERED) || own != RG_UNABLE)
 			o = rg_obstacle_at(s, nodeid, kind);
 	return o;
+}
+
+/* A move also stops the services that must run with s. */
+const struct rg_obstacle *rg_move_obstacle(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_obstacle *o = own_move_obstacle(s, nodeid);
+	bool leads = s->policy && s->policy->followed && tracked_ability(s, s->owner) != RG_UNABLE;
+
+	for (struct rg_svc *const *f = c->svcs; leads && !o && f < c->svcs + c->n_svcs; f++) {
+		struct clu_buf leaders = CLU_BUF_INIT;
+
+		if (!(*f)->n_obstacles || (*f)->state != RG_STARTED || (*f)->owner != s->owner || !rg_has_hard_with(c, *f))
+			continue;
+		rg_put_leaders(c->rm, (*f)->policy, &leaders);
+		o = clu_preflight_share_name(clu_buf_text(&leaders), s->name) ? own_move_obstacle(*f, nodeid) : NULL;
+		clu_buf_free(&leaders);
+	}
+	return o;
+}
+
+/* No agent refuses a mount over files that are only read, so no start tries it. A disk may return to the node that just had it. */
+static const struct rg_obstacle *bar_at(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	bool is_forced = s->req_verb && s->req_force && (!s->req_asked || s->req_asked == nodeid);
+	bool returns = nodeid == s->home || (s->want == RG_W_RESTART && nodeid == s->target);
+
+	if (s->state == RG_STARTED)
+		return nodeid != s->owner ? rg_move_obstacle(c, s, nodeid) : NULL;
+	return rg_wants_to_start(s) && !is_forced && !returns ? rg_obstacle_at(s, nodeid, RG_COVERS_FILES) : NULL;
 }
 
 /* The owner needs no start. A failover goes where it does not have to wait for an operator. */
@@ -43,13 +73,13 @@ void rg_place_by_answers(const struct rg_cluster *c, const struct rg_svc *s, str
 	uint64_t least = UINT64_MAX;
 	const char *why;
 
-	if (!s->n_obstacles || !s->policy)
+	if (!s->policy || !(s->n_obstacles || s->policy->followed))
 		return;
 	memcpy(judged, places, c->n_nodes * sizeof(*places));
 	(void)rg_place(c->rm, s->policy, judged, c->n_nodes);
 	for (unsigned i = 0; i < c->n_nodes; i++) {
 		uint32_t id = places[i].nodeid;
-		const struct rg_obstacle *o = s->state == RG_STARTED && id != s->owner ? rg_move_obstacle(s, id) : NULL;
+		const struct rg_obstacle *o = bar_at(c, s, id);
 		uint64_t weight = weight_of(s, id, &why);
 
 		if (judged[i].why == RG_FITS && o)
@@ -81,7 +111,7 @@ uint32_t rg_only_failing_node(const struct rg_cluster *c, const struct rg_svc *s
 	struct rg_place places[RG_MAX_NODES];
 	uint32_t found = 0;
 
-	for (unsigned i = s->n_obstacles ? rg_places(c, s, places) : 0; i--;) {
+	for (unsigned i = rg_places(c, s, places); i--;) {
 		const struct rg_place *q = &places[i];
 
 		if (q->nodeid != s->owner && (q->why == RG_FITS || rg_why_not_bar(q->why) == RG_BAR_PREFERENCE))

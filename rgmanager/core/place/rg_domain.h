@@ -32,7 +32,7 @@ enum rg_why_not {
 	RG_DISPLACES,		/* a service would have to give way there, and on another node none has to */
 	RG_NO_FOLLOWER,		/* a service that must run with it cannot run there, but on another node */
 	RG_NOT_IN_SYNC,		/* its copy does not suit replication= or standby_of=; rg_place.other has the words */
-	RG_WOULD_FAIL,		/* the service runs, and is expected to fail there; rg_place.other has the reason */
+	RG_WOULD_FAIL,		/* a move there is expected to fail, or a start would hide files; rg_place.other has the reason */
 	RG_LESS_ABLE,		/* another node has given a better answer; the same */
 	RG_HELD,		/* another service holds one of its resources on another node */
 	RG_NO_ROOM,		/* it has too little of the quantity rg_place.other */

@@ -70,7 +70,7 @@ static bool leaves_too(const struct rg_cluster *c, const struct rg_svc *o, uint3
 	const struct rg_domain *d = rg_rm_domain(c->rm, o->policy->domain);
 	bool fails_back = d && !d->nofailback && rg_domain_prefers(d, nodeid, o->owner);
 
-	if (o->req_verb || rg_is_pinned(c, o) || !rg_could_run(c, o, nodeid) || rg_move_obstacle(o, nodeid))
+	if (o->req_verb || rg_is_pinned(c, o) || !rg_could_run(c, o, nodeid) || rg_move_obstacle(c, o, nodeid))
 		return false;
 	return fails_back || rg_is_drained(c, o->owner) || rg_is_avoided(rg_node_find(c, o->owner)) ||
 	       rg_domain_forbids(c->rm, o->policy, o->owner);

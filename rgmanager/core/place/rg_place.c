@@ -100,7 +100,7 @@ bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t n
 		return false;
 	rg_keep_apart(c, s, &q, 1);
 	rg_place_by_capacity(c, s, &q, 1);
-	return q.why == RG_FITS;
+	return q.why == RG_FITS && (nodeid == s->owner || !rg_obstacle_at(s, nodeid, RG_COVERS_FILES));
 }
 
 /* A service keeps its node through the pause before a restart. */
@@ -251,12 +251,11 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	bool insists = (s->req_verb && s->req_asked == s->target) || s->want == RG_W_RESTART;
-	const struct rg_obstacle *bar = rg_active_elsewhere(s, s->target);
 	enum rg_why_not fit;
 
 	if (!s->target || rg_rate(c, s, s->target, &fit) == RG_ILLEGAL)
 		return false;
-	return fit == RG_FITS || (insists && rg_why_not_bar(fit) == RG_BAR_PREFERENCE && !(bar && bar->kind == RG_CANNOT_START));
+	return fit == RG_FITS || (insists && rg_why_not_bar(fit) == RG_BAR_PREFERENCE);
 }
 
 uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s)

@@ -168,7 +168,7 @@ enum rg_succession rg_succession_of(const struct rg_cluster *c, const struct rg_
 bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_remedy *remedy);
 
 /* The nodes' answers, for a started service (rg_able.c) */
-const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid); /* NULL: it is expected to run there */
+const struct rg_obstacle *rg_move_obstacle(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* or NULL */
 /* One of the nodes that it could move to, if it is expected to fail on all of them; else 0. */
 uint32_t rg_only_failing_node(const struct rg_cluster *c, const struct rg_svc *s);
 

@@ -104,7 +104,7 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	is_fault = rg_requirement_fault(q, &why, &remedy);
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
 	ret->kind = q->answer == CLU_A_SHARED ? RG_SHARED_ADDRESS : ret->kind;
-	ret->outlasts_stop = q->answer == CLU_A_READ;
+	ret->kind = q->answer == CLU_A_READ ? RG_COVERS_FILES : ret->kind;
 	if (q->answer == CLU_A_IN_USE && *q->detail)
 		clu_buf_printf(&why, " (pid %s)", q->detail);
 	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
@@ -131,7 +131,20 @@ static void report_further_active(const struct rg *rg, const struct rg_svc *s, c
 			r->differs = true;
 		}
 	for (unsigned i = 0; i < s->n_obstacles; i++)
-		r->differs |= s->obstacles[i].nodeid == rg->self && s->obstacles[i].resource && s->obstacles[i].resource != first;
+		r->differs |= s->obstacles[i].nodeid == rg->self && s->obstacles[i].kind == RG_ACTIVE_THERE && s->obstacles[i].resource != first;
+}
+
+/* The check may have found no process of it. */
+static bool has_restarting_reader(const struct rg *rg, const struct rg_obstacle *o, const struct rg_requirements *all)
+{
+	for (const struct rg_requirement *q = all->list; *o->services && q < all->list + all->n; q++) {
+		const struct rg_svc *s = clu_preflight_share_name(o->services, q->svc) ? rg_svc_find(&rg->cluster, q->svc) : NULL;
+
+		if (s && (s->owner ?: s->target) == rg->self && (s->state != RG_STARTED || s->txn != q->txn) &&
+			(s->owner || s->want == RG_W_RESTART))
+			return true;
+	}
+	return false;
 }
 
 /* Takes the service's requirements from *at on. */
@@ -143,16 +156,19 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 	struct rg_obstacle found[RG_NCHECKED] = { { 0 } }, o;
 	const unsigned from = *at;
 
-	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at)
+	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at) {
 		if (obstacle_of(rg, s, &all->list[*at], &o) && (!*found[o.kind].why || o.outlasts_stop))
 			found[o.kind] = o;
+		if (all->list[*at].answer == CLU_A_READ)
+			clu_preflight_add_names(found[RG_COVERS_FILES].services, all->list[*at].detail);
+	}
 	for (enum rg_obstacle_kind kind = 0; kind < RG_NCHECKED; kind++) {
 		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);
 		const struct rg_obstacle *now = *found[kind].why ? &found[kind] : NULL;
 
-		if (changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS)
+		if ((changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS) || (known && has_restarting_reader(rg, known, all)))
 			now = known;
-		if (now && kind == RG_CANNOT_START && ++r->hindrances > MAX_HINDRANCES)
+		if (now && (kind == RG_CANNOT_START || kind == RG_COVERS_FILES) && ++r->hindrances > MAX_HINDRANCES)
 			now = NULL;
 		r->differs |= !rg_obstacle_same(known, now);
 		r->any |= now != NULL;

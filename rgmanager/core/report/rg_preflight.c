@@ -27,7 +27,7 @@ struct rg_preflight {
 	bool active_only; /* preflight_interval="0": a check only finds out what is active here, for the answers */
 	uint64_t request, serves; /* the last request of the group; the one that the check under way began after */
 	struct {
-		uint64_t ms, version, round, stops;
+		uint64_t ms, version, round, stops, starts;
 	} began; /* the last check */
 	bool urgent; /* somebody waits for it */
 	bool probes; /* it asks the agents too */
@@ -348,6 +348,7 @@ static void begin(struct rg *rg)
 	p->began.version = c->version;
 	p->began.round = c->round;
 	p->began.stops = rg->stops;
+	p->began.starts = rg->starts;
 	schedule(rg, p->interval_ms);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		if (c->svcs[i]->owner == rg->self && c->svcs[i]->state != RG_STOPPING)
@@ -482,6 +483,9 @@ void rg_preflight_act(struct rg *rg)
 		p->sent = false;
 		return;
 	}
+	/* A server that has started may use the mount point or the port of another service. */
+	if (p->began.starts != rg->starts && !p->active_only && p->due_ms > rg->now_ms + SETTLE_MS)
+		p->due_ms = rg->now_ms + SETTLE_MS;
 	if (p->hindered && p->began.stops != rg->stops)
 		rg_preflight_soon(rg);
 	if (!p->child && !rg->answers_under_way && (rg->now_ms >= p->due_ms || is_awaited(rg))) {
@@ -563,8 +567,7 @@ const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t no
 	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
 
 	for (size_t i = 0; result && i < result->n_findings; i++)
-		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc) &&
-			result->findings[i]->answer != CLU_A_READ)
+		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc))
 			return result->findings[i]->why;
 	return NULL;
 }

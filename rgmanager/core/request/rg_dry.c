@@ -155,7 +155,7 @@ static bool stays_on_drained(const struct rg *rg, const struct rg *c, struct clu
 
 		if (node) {
 			clu_buf_printf(ret, "%s would fail to start on %s: %s; so it stays on %s", s->name, rg_node_name(rg, node),
-				rg_move_obstacle(s, node)->why, rg_node_name(rg, s->owner));
+				rg_move_obstacle(&c->cluster, s, node)->why, rg_node_name(rg, s->owner));
 		} else if (drains && rg_is_pinned(&c->cluster, s)) {
 			clu_buf_printf(ret, "%s would stay on %s: ", s->name, rg_node_name(rg, s->owner));
 			(void)rg_drain_holds(&c->cluster, s, ret);

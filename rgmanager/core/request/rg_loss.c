@@ -34,7 +34,7 @@ static const char *start_fault(const struct rg *rg, const struct rg_svc *was, ui
 	const char *fault = rg_preflight_fault(rg, was->name, nodeid);
 	const struct rg_obstacle *o = rg_worst_obstacle(was, nodeid);
 
-	if (!fault && o && o->ability == RG_UNABLE && !(o->kind == RG_CANNOT_START && o->outlasts_stop))
+	if (!fault && o && o->ability == RG_UNABLE)
 		return o->why;
 	return fault ? fault : rg_refusal(was);
 }

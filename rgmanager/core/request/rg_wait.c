@@ -164,6 +164,8 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_entry *awaited,
 
 const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_svc *s)
 {
+	const struct rg_cluster *c = &rg->cluster;
+
 	if (!s->n_obstacles || !s->policy)
 		return NULL;
 	for (unsigned i = 0; i < s->init_wait.n; i++)
@@ -175,7 +177,9 @@ const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_
 		return rg_change_obstacle(rg, s);
 	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->gains))
 		return rg_active_elsewhere(s, s->owner);
-	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
+	if (!starts_by_itself(s))
+		return NULL;
+	return rg_active_elsewhere(s, rg_next_node(c, s)) ?: rg_obstacle_at(s, rg_only_failing_node(c, s), RG_COVERS_FILES);
 }
 
 static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_remedy *remedy)
@@ -189,7 +193,7 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if you know that this node is off, "
 					      "disable %s with --force and enable it",
 			rg_node_name(rg, o->nodeid), s->name);
-	else if (o->kind == RG_SHARED_ADDRESS || o->kind == RG_CANNOT_START)
+	else if (o->kind == RG_SHARED_ADDRESS || o->kind == RG_COVERS_FILES)
 		clu_buf_str(&remedy->text, o->kind == RG_SHARED_ADDRESS ? CLU_PREFLIGHT_UNSHARE : CLU_PREFLIGHT_FORCE);
 	else if (o->kind == RG_ACTIVE_THERE)
 		clu_buf_printf(&remedy->text, "on %s, unmount or remove it: %s", rg_node_name(rg, o->nodeid),
@@ -204,7 +208,7 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 {
 	uint32_t node = rg_only_failing_node(&rg->cluster, s);
 
-	if (node && rg_move_obstacle(s, node)->kind == RG_START_HAS_FAILED) {
+	if (node && rg_move_obstacle(&rg->cluster, s, node)->kind == RG_START_HAS_FAILED) {
 		clu_buf_str(&remedy->text, "remove the cause, then ");
 		clu_remedy_add(remedy, CLU_DO_RELOCATE, s->name, rg_node_name(rg, node));
 	} else {

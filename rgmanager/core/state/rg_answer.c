@@ -23,7 +23,7 @@ struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b)
 {
 	return a == b || (a && b && rg_obstacle_weight(a) == rg_obstacle_weight(b) && a->resource == b->resource &&
-				 a->outlasts_stop == b->outlasts_stop && !strcmp(a->why, b->why));
+				 a->outlasts_stop == b->outlasts_stop && !strcmp(a->why, b->why) && !strcmp(a->services, b->services));
 }
 
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o)
@@ -81,9 +81,6 @@ const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t n
 		/* A disk that is mounted in the wrong place bars its own node too. */
 		if (o->kind == RG_SHARED_ADDRESS ||
 			(o->kind == RG_ACTIVE_THERE && (o->nodeid != nodeid || o->ability == RG_UNABLE) && o->nodeid != s->owner))
-			return o;
-		/* No agent refuses a mount over files that are only read. That answer may be wrong, so it bars no failover. */
-		if (o->kind == RG_CANNOT_START && o->outlasts_stop && o->nodeid == nodeid && s->spares_readers && !s->owner)
 			return o;
 	}
 	return NULL;

@@ -3,6 +3,7 @@
 #ifndef RG_ANSWER_H
 #define RG_ANSWER_H
 
+#include "clu_preflight.h"
 #include "rg_cluster.h"
 
 /* The numbers of both enums are in messages and snapshots. */
@@ -17,7 +18,9 @@ enum rg_obstacle_kind {
 	RG_DATA_IN_USE, /* a mount would hide the data of a running server */
 	RG_CANNOT_START,
 	RG_SHARED_ADDRESS, /* a router and another service have one address; it bars the later of the two on all nodes */
+	RG_COVERS_FILES, /* a mount would hide files that other services read */
 	RG_TRACKED, /* by the programs and links that the service tracks */
+	RG_FILES_COVERED, /* the reverse of RG_COVERS_FILES; see rg_readers.c */
 	RG_START_HAS_FAILED,
 	RG_NOBSTACLES
 };
@@ -30,9 +33,10 @@ struct rg_obstacle {
 	enum rg_obstacle_kind kind;
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
-	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none */
-	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active; else CLU_A_READ */
+	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none. RG_FILES_COVERED: of `services` */
+	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active */
 	char why[RG_WHY_MAX];
+	char services[CLU_PREFLIGHT_DETAIL_MAX]; /* RG_COVERS_FILES: the readers; RG_FILES_COVERED: the one with the disk */
 };
 
 uint32_t rg_identity_hash(const char *identity);

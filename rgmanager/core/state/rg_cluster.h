@@ -150,7 +150,7 @@ struct rg_svc {
 	struct rg_obstacle *obstacles; /* rg_answer.h */
 	unsigned n_obstacles;
 	bool gains; /* an update adds a resource that it may not have started yet */
-	bool spares_readers; /* an operator has asked for its start, without force */
+	bool req_force; /* the request under way has --force */
 	bool deferred; /* its owner keeps a former definition until rg_frozen_user() is unfrozen */
 	uint32_t hides_data; /* the node where an update adds a mount over data in use; 0: none. Only an enable starts it again */
 	bool planned; /* nothing of it starts before all members have answered anew */

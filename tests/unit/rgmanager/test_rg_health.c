@@ -356,12 +356,13 @@ static void owner_without_link_tries_a_node_with_a_finding_once(void **state)
 {
 	struct rg_obstacle obstacles[] = { { 1, RG_TRACKED, RG_IMPAIRED, 1, .why = "" }, { 2, RG_CANNOT_START, RG_UNABLE, .why = "" } };
 	const struct rg_svc s = { .owner = 1, .obstacles = obstacles, .n_obstacles = 2 };
+	static const struct rg_cluster c;
 
-	assert_non_null(rg_move_obstacle(&s, 2));
+	assert_non_null(rg_move_obstacle(&c, &s, 2));
 	obstacles[0].ability = RG_UNABLE;
-	assert_null(rg_move_obstacle(&s, 2));
+	assert_null(rg_move_obstacle(&c, &s, 2));
 	obstacles[1].kind = RG_START_HAS_FAILED;
-	assert_non_null(rg_move_obstacle(&s, 2));
+	assert_non_null(rg_move_obstacle(&c, &s, 2));
 }
 
 int main(void)

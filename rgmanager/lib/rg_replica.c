@@ -131,19 +131,14 @@ static struct clu_child_end agent_end(const struct rg_replicas *r, const struct 
 	return (struct clu_child_end){ .id = op->child, .exit_code = absent ? NOT_RUNNING : 0, .tail = "" };
 }
 
-static bool end_probes(struct rg_replicas *r, unsigned member)
+static bool end_probe(struct rg_replicas *r, unsigned member)
 {
 	struct rg *rg = r->core[member];
-	bool any = false;
+	struct clu_child_end e = { .id = rg->probe.child, .exit_code = r->failing[member], .tail = "" };
 
-	for (unsigned id = 0; id < RG_NPROBES; id++) {
-		struct clu_child_end e = { .id = rg->probes[id].child, .exit_code = r->failing[member] >> id & 1, .tail = "" };
-
-		if (e.id)
-			step(r, rg, (struct clu_event){ .type = CLU_EV_CHILD, .u.child = e });
-		any = any || e.id;
-	}
-	return any;
+	if (e.id)
+		step(r, rg, (struct clu_event){ .type = CLU_EV_CHILD, .u.child = e });
+	return e.id;
 }
 
 static bool end_running_agents(struct rg_replicas *r, struct rg *rg)
@@ -209,7 +204,7 @@ static bool end_programs(struct rg_replicas *r)
 	bool any = r->order && end_one_agent(r);
 
 	for (unsigned i = 0; i < r->n; i++) {
-		any = end_probes(r, i) || any;
+		any = end_probe(r, i) || any;
 		any = (!r->order && end_all_agents(r, r->core[i])) || any;
 	}
 	return any;
@@ -262,8 +257,7 @@ static void seed_member(struct rg *rg)
 	rg->said_quorum_view = me->quorum ? rg->cluster.view_no + 1 : 0;
 	rg->ready_sent = me->ready;
 	rg->heartbeat.next_ms = CLU_NEVER;
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		rg->probes[id] = (struct rg_probe_run){ .known = true, .fails = rg_node_fails(me, id) };
+	rg->probe = (struct rg_probe_run){ .known = true, .fails = me->failing };
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		seed_service(rg, rg->cluster.svcs[i]);
 }

@@ -34,7 +34,7 @@ struct rg_replicas {
 	/* private */
 	struct clu_out *out;
 	struct clu_buf queue; /* messages that were sent and not delivered */
-	uint32_t failing[RG_MAX_NODES]; /* the probes that each member failed in the snapshot */
+	bool failing[RG_MAX_NODES]; /* the member failed its health check in the snapshot */
 	uint64_t now_ms, wall_us, dice;
 	unsigned order;
 	bool updated;

@@ -433,7 +433,7 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 		} else if (env_value(run, "HAWSER_TRACK")) {
 			end.exit_code = sim_track_fails(w, node);
 			took_us = 10 * MS;
-		} else if (rg_probe_find(run->name) < RG_NPROBES) {
+		} else if (rg_same_text(run->name, RG_PROBE_NAME)) {
 			/* While faults last, each node is unhealthy for 20 s of every minute. */
 			end.exit_code = !w->calm && (w->now_us / (20000 * MS) + node) % 3 == 0;
 			took_us = 10 * MS;

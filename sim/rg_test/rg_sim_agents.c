@@ -452,9 +452,9 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 }
 
 /* Only health has an event that makes it fail. */
-static void run_probe(struct rgsim *s, struct rgsim_child *c, enum rg_probe_id id)
+static void run_probe(struct rgsim *s, struct rgsim_child *c)
 {
-	struct ending end = { .exit_code = id == RG_PROBE_HEALTH && s->unhealthy & SIM_BIT(c->node) };
+	struct ending end = { .exit_code = (s->unhealthy & SIM_BIT(c->node)) != 0 };
 
 	end_in(s, c, &end, s->opt.status_ms * 1000);
 }
@@ -469,8 +469,8 @@ void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct cl
 		run_ping(s, c);
 	else if (k == SIM_FENCED)
 		run_fence(s, c, run);
-	else if (rg_probe_find(run->name) < RG_NPROBES)
-		run_probe(s, c, rg_probe_find(run->name));
+	else if (rg_same_text(run->name, RG_PROBE_NAME))
+		run_probe(s, c);
 	else
 		run_resource(s, c, run);
 }

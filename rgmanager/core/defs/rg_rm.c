@@ -368,8 +368,7 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 	rm->disabled = rg_meta_yes(clu_node_attr(x, "disabled"));
 	rm->persistent_states = rg_meta_yes(clu_node_attr(x, "persistent_states"));
 	rm->maintenance = rg_meta_yes(clu_node_attr(x, "maintenance"));
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		rg_probe_types[id].read(x, &rm->probes[id]);
+	rg_probe_read(x, &rm->probe);
 	read_capacities(rm, findings);
 	rm->defs = rg_defs_new(x);
 	if (!rm->defs || read_domains(rm, x, findings) < 0 || read_policies(rm, x, findings) < 0) {

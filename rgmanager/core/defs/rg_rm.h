@@ -116,7 +116,7 @@ struct rg_rm {
 	bool local_instances; /* a service has, or had before rg_rm_upgrade() */
 	bool replicated; /* a service has replication= */
 	bool windows; /* a failover domain has a failback window */
-	struct rg_probe probes[RG_NPROBES];
+	struct rg_probe probe;
 	bool persistent_states; /* disabled and frozen services stay so through a restart of all nodes */
 	bool maintenance;
 	bool disabled; /* <rm disabled="1">: no service runs */

@@ -58,8 +58,7 @@ void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 /* A change of members may have lost or dropped the last verdict: it is sent again if the replicated one still differs. */
 void rg_probes_resend(struct rg *rg)
 {
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		rg->probes[id].sent = false;
+	rg->probe.sent = false;
 }
 
 /* A probe that comes or goes leaves every verdict in doubt. Else the first node to report would look unlike the others. */
@@ -67,48 +66,33 @@ void rg_probes_renew(struct rg *rg, const struct rg_rm *next)
 {
 	struct rg_cluster *c = &rg->cluster;
 
-	for (unsigned id = 0; c->rm && id < RG_NPROBES; id++) {
-		const struct rg_probe *was = &c->rm->probes[id], *now = &next->probes[id];
-
-		if (!rg_probe_same(was, now))
-			rg->probes[id].outdated = true;
-		if (!was->args[0] == !now->args[0])
-			continue;
-		for (unsigned i = 0; i < c->n_nodes; i++)
-			c->nodes[i].wavering |= (uint32_t)c->nodes[i].present << id;
-	}
+	if (!c->rm)
+		return;
+	rg->probe.outdated |= !rg_probe_same(&c->rm->probe, &next->probe);
+	for (unsigned i = 0; i < c->n_nodes && !c->rm->probe.args[0] != !next->probe.args[0]; i++)
+		c->nodes[i].wavering |= c->nodes[i].present;
 }
 
-/* Placement has stopped avoiding the node: services get the chance that they get when a node joins. */
-static void node_returns(struct rg *rg, const struct rg_node *n, const char *why)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, why);
-	if (rg_takes_part(n))
-		rg_failback(rg, n->nodeid);
-}
-
+/* On a node that passes again, services get the chance that they get when a node joins. */
 void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	uint32_t code = m->code, id = code >> RG_P_ID_SHIFT;
-	bool fails = code & RG_P_FAILS, was_avoided = rg_is_avoided(n);
-	const struct rg_probe_type *type;
+	bool fails = m->code & RG_P_FAILS;
 
-	if (id >= RG_NPROBES)
-		return;
-	type = &rg_probe_types[id];
-	n->wavering = code & RG_P_WAVERS ? n->wavering | 1u << id : n->wavering & ~(1u << id);
+	n->wavering = m->code & RG_P_WAVERS;
 	if (n->nodeid == rg->self)
-		rg->probes[id].sent = false;
-	if (rg_node_fails(n, id) == fails)
+		rg->probe.sent = false;
+	if (n->failing == fails)
 		return;
-	n->failing ^= 1u << id;
-	if (fails)
-		rg_note_node(rg, CLU_WARNING, type->event, n->nodeid, type->passing, type->failing, m->why);
-	else
-		rg_note_node(rg, CLU_NOTICE, type->event, n->nodeid, type->failing, type->passing, type->passes_again);
-	if (was_avoided && !rg_is_avoided(n))
-		node_returns(rg, n, type->retry);
+	n->failing = fails;
+	if (fails) {
+		rg_note_node(rg, CLU_WARNING, "rg.health", n->nodeid, "healthy", "unhealthy", m->why);
+		return;
+	}
+	rg_note_node(rg, CLU_NOTICE, "rg.health", n->nodeid, "unhealthy", "healthy", "no health check fails there any more");
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, "a node is healthy again");
+	if (rg_takes_part(n))
+		rg_failback(rg, n->nodeid);
 }
 
 static uint64_t weight_on(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind first, enum rg_obstacle_kind end)

@@ -158,7 +158,7 @@ struct rg {
 	struct rg_applied *applied; /* the members' answers, in the order of cluster.nodes; NULL: nobody has asked */
 	bool notice_due; /* the status was read since subscribers were last notified */
 	struct rg_events events;
-	struct rg_probe_run probes[RG_NPROBES];
+	struct rg_probe_run probe;
 	struct rg_tracker *tracks; /* rg_track.c */
 	struct rg_preflight *preflight; /* NULL: opt.preflight is not set */
 	unsigned answers_under_way; /* own RG_M_ANSWERS */

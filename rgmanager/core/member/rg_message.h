@@ -43,7 +43,6 @@ enum rg_answers_code {
 
 enum rg_probe_code { RG_P_FAILS = 1,
 	RG_P_WAVERS = 2,
-	RG_P_ID_SHIFT = 2, /* enum rg_probe_id is above the flags */
 };
 
 enum rg_saw { RG_SAW_NOTHING,

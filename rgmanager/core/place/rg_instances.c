@@ -67,7 +67,7 @@ static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_node *n = rg_node_find(c, s->policy->node);
 	struct rg_place q = { .nodeid = s->policy->node, .why = n ? rg_node_excluded(c, s, n) : RG_NOT_MEMBER };
-	struct merit m = { .nodeid = q.nodeid, .unhealthy = rg_is_unhealthy(n), .rank = domain_rank(c, s->policy) };
+	struct merit m = { .nodeid = q.nodeid, .unhealthy = rg_is_avoided(n), .rank = domain_rank(c, s->policy) };
 	unsigned at = 0;
 
 	rg_colocate(c, s, &q, 1);
@@ -256,7 +256,7 @@ const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struc
 	n = rg_fill_places(c, s, places);
 	for (unsigned i = 0; i < n; i++)
 		if (places[i].why == RG_NO_INSTANCE && !missing_instance(c, s, places[i].nodeid, true) &&
-			!rg_is_unhealthy(&c->nodes[i]))
+			!rg_is_avoided(&c->nodes[i]))
 			places[i].why = RG_FITS;
 	best = rg_place(c->rm, s->policy, places, n);
 	missing = best ? missing_instance(c, s, best, false) : NULL;

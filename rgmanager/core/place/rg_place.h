@@ -127,7 +127,7 @@ bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint
 struct rg_svc *rg_next_forerunner(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a node, both have the same resources */
 
-bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
+bool rg_is_avoided(const struct rg_node *n); /* it fails its health check; n may be NULL */
 
 /* The ledger (rg_claimed.c, rg_holders.c) */
 /* S1: does an entry keep the service from starting on the node? ret gets the first one. */

@@ -83,7 +83,6 @@ void rg_describe_copy(const struct rg_cluster *c, const struct rg_svc *replica, 
 const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
 /* rg_unhealthy.c */
-bool rg_is_unhealthy(const struct rg_node *n); /* n may be NULL */
 bool rg_health_is_steady(const struct rg_node *n, bool healthy); /* that is its verdict, and its last check agrees */
 void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);

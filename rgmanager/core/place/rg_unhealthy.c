@@ -4,19 +4,14 @@
 
 #include "rg_rules_priv.h"
 
-bool rg_is_unhealthy(const struct rg_node *n)
+bool rg_is_avoided(const struct rg_node *n)
 {
-	return n && rg_node_fails(n, RG_PROBE_HEALTH);
+	return n && n->failing;
 }
 
 bool rg_health_is_steady(const struct rg_node *n, bool healthy)
 {
-	return n && rg_is_unhealthy(n) != healthy && !rg_node_wavers(n, RG_PROBE_HEALTH);
-}
-
-bool rg_is_avoided(const struct rg_node *n)
-{
-	return rg_is_unhealthy(n);
+	return n && rg_is_avoided(n) != healthy && !n->wavering;
 }
 
 /* Places are in the order of the cluster's nodes. false: no candidate is unhealthy. */
@@ -25,7 +20,7 @@ static bool exclude_unhealthy(const struct rg_cluster *c, struct rg_place *place
 	bool any = false;
 
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (rg_is_unhealthy(&c->nodes[i]) && places[i].why == RG_FITS) {
+		if (rg_is_avoided(&c->nodes[i]) && places[i].why == RG_FITS) {
 			places[i].why = RG_UNHEALTHY;
 			any = true;
 		}

@@ -45,7 +45,7 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 		rg_place_why_not(s, q, why);
 	if (!v.runs && own && !(q && q->other == own->why))
 		clu_buf_printf(why, "; %s", own->why);
-	if (q && (v.runs || q->why != RG_UNHEALTHY) && rg_is_unhealthy(rg_node_find(c, nodeid)))
+	if (q && (v.runs || q->why != RG_UNHEALTHY) && rg_is_avoided(rg_node_find(c, nodeid)))
 		clu_buf_printf(why, "; the node %s", rg_why_not_text(RG_UNHEALTHY));
 	return v;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Each node runs the probes of rg_probe.h, and sends its verdict when that differs from the replicated one. The first result
+ * Each node runs the probe of rg_probe.h, and sends its verdict when that differs from the replicated one. The first result
  * is the verdict; after that it takes several results in a row, so one lost ping moves nothing. Meanwhile the node says that
  * it wavers. Nodes probe at different moments, and a fault of them all must move nothing.
  */
@@ -14,44 +14,28 @@
 
 #define IN_A_ROW 3u
 
-static bool is_in_force(const struct rg *rg, unsigned id)
+static bool is_in_force(const struct rg *rg)
 {
-	const struct rg_cluster *c = &rg->cluster;
-
-	return c->rm && c->rm->probes[id].args[0] && rg->opt.shell;
+	return rg->cluster.rm && rg->cluster.rm->probe.args[0] && rg->opt.shell;
 }
 
 bool rg_probes_pending(const struct rg *rg)
 {
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		if (is_in_force(rg, id) && !rg->probes[id].known)
-			return true;
-	return rg_tracks_pending(rg);
-}
-
-static uint64_t next_run_ms(const struct rg *rg, unsigned id)
-{
-	const struct rg_probe_run *p = &rg->probes[id];
-
-	if (!is_in_force(rg, id) || p->child || !rg->admitted || rg->shutdown || rg->exiting)
-		return CLU_NEVER;
-	return MAX(p->due_ms, rg->now_ms);
+	return (is_in_force(rg) && !rg->probe.known) || rg_tracks_pending(rg);
 }
 
 uint64_t rg_probes_deadline(const struct rg *rg)
 {
-	uint64_t first = CLU_NEVER;
-
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		first = MIN(first, next_run_ms(rg, id));
-	return first;
+	if (!is_in_force(rg) || rg->probe.child || !rg->admitted || rg->shutdown || rg->exiting)
+		return CLU_NEVER;
+	return MAX(rg->probe.due_ms, rg->now_ms);
 }
 
-static void run_probe(struct rg *rg, unsigned id)
+static void run_probe(struct rg *rg)
 {
-	const struct rg_probe *probe = &rg->cluster.rm->probes[id];
+	const struct rg_probe *probe = &rg->cluster.rm->probe;
 	const char *argv[1 + RG_PROBE_ARGS + 1] = { rg->opt.shell }, *env[] = { rg->opt.event_path, NULL };
-	struct clu_run run = { .id = rg->next_child++, .argv = argv, .env = env, .name = rg_probe_types[id].name };
+	struct clu_run run = { .id = rg->next_child++, .argv = argv, .env = env, .name = RG_PROBE_NAME };
 	char helper[PATH_MAX];
 
 	if (probe->helper) {
@@ -60,22 +44,21 @@ static void run_probe(struct rg *rg, unsigned id)
 	}
 	memcpy(argv + 1, probe->args, sizeof(probe->args));
 	run.deadline_ms = probe->interval_s * 1000;
-	rg->probes[id].child = run.id;
-	rg->probes[id].due_ms = rg->now_ms + run.deadline_ms;
+	rg->probe.child = run.id;
+	rg->probe.due_ms = rg->now_ms + run.deadline_ms;
 	clu_out_run(rg->out, &run);
 }
 
-static void send_verdict(struct rg *rg, unsigned id)
+static void send_verdict(struct rg *rg)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
-	struct rg_probe_run *p = &rg->probes[id];
-	bool wavers = p->known ? p->against != 0 : me && me->ready && is_in_force(rg, id);
+	struct rg_probe_run *p = &rg->probe;
+	bool wavers = p->known ? p->against != 0 : me && me->ready && is_in_force(rg);
 
-	if (me && rg->admitted && !rg->exiting && !p->sent &&
-		(rg_node_fails(me, id) != p->fails || rg_node_wavers(me, id) != wavers)) {
+	if (me && rg->admitted && !rg->exiting && !p->sent && (me->failing != p->fails || me->wavering != wavers)) {
 		Hawser__RgMessage m = rg_message(RG_M_PROBE, NULL);
 
-		m.code = id << RG_P_ID_SHIFT | (p->fails ? RG_P_FAILS : 0) | (wavers ? RG_P_WAVERS : 0);
+		m.code = (p->fails ? RG_P_FAILS : 0) | (wavers ? RG_P_WAVERS : 0);
 		m.why = p->why;
 		p->sent = true;
 		rg_send(rg, &m);
@@ -93,18 +76,16 @@ static void drop_run(struct rg *rg, struct rg_probe_run *p)
 
 void rg_probes_act(struct rg *rg)
 {
-	for (unsigned id = 0; id < RG_NPROBES; id++) {
-		if (rg->probes[id].outdated)
-			drop_run(rg, &rg->probes[id]);
-		if (!is_in_force(rg, id))
-			rg->probes[id].known = rg->probes[id].fails = false;
-		if (rg->now_ms >= next_run_ms(rg, id))
-			run_probe(rg, id);
-		send_verdict(rg, id);
-	}
+	if (rg->probe.outdated)
+		drop_run(rg, &rg->probe);
+	if (!is_in_force(rg))
+		rg->probe.known = rg->probe.fails = false;
+	if (rg->now_ms >= rg_probes_deadline(rg))
+		run_probe(rg);
+	send_verdict(rg);
 }
 
-static void take_result(struct rg_probe_run *p, const struct rg_probe_type *type, const struct clu_child_end *e)
+static void take_result(struct rg_probe_run *p, const struct clu_child_end *e)
 {
 	const char *output = e->tail ? e->tail : "";
 	bool failed = e->exit_code != 0;
@@ -117,20 +98,18 @@ static void take_result(struct rg_probe_run *p, const struct rg_probe_type *type
 	p->fails = failed;
 	p->against = 0;
 	if (e->start_error)
-		snprintf(p->why, sizeof(p->why), "%s could not be run: %s", type->title, strerror(-e->start_error));
+		snprintf(p->why, sizeof(p->why), "the health check could not be run: %s", strerror(-e->start_error));
 	else if (e->timed_out)
-		snprintf(p->why, sizeof(p->why), "%s did not end within %s", type->title, type->interval_attr);
+		snprintf(p->why, sizeof(p->why), "the health check did not end within health_interval");
 	else
-		snprintf(p->why, sizeof(p->why), "%s returned %d%s%.*s", type->title, e->exit_code, *output ? ": " : "",
+		snprintf(p->why, sizeof(p->why), "the health check returned %d%s%.*s", e->exit_code, *output ? ": " : "",
 			(int)strcspn(output, "\n"), output);
 }
 
 bool rg_probe_ended(struct rg *rg, const struct clu_child_end *e)
 {
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		if (rg->probes[id].child && rg->probes[id].child == e->id) {
-			take_result(&rg->probes[id], &rg_probe_types[id], e);
-			return true;
-		}
-	return false;
+	if (!rg->probe.child || rg->probe.child != e->id)
+		return false;
+	take_result(&rg->probe, e);
+	return true;
 }

@@ -130,16 +130,6 @@ void rg_ids_del(struct rg_ids *s, uint32_t id)
 		}
 }
 
-bool rg_node_fails(const struct rg_node *n, enum rg_probe_id probe)
-{
-	return n->failing >> probe & 1;
-}
-
-bool rg_node_wavers(const struct rg_node *n, enum rg_probe_id probe)
-{
-	return n->wavering >> probe & 1;
-}
-
 bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid)
 {
 	const struct rg_node *n = rg_node_find(c, nodeid);

@@ -84,8 +84,8 @@ struct rg_node {
 	bool told; /* has said what its disk knows (RG_M_LEFT) */
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
-	uint32_t failing; /* a bit for each probe that it fails (rg_probe.h) */
-	uint32_t wavering; /* a bit for each probe whose last result contradicts that verdict, or whose first is due */
+	bool failing; /* it fails its health check (rg_probe.h) */
+	bool wavering; /* its last result contradicts that verdict, or its first is due */
 	bool answers; /* it makes preflight checks, so planned starts wait for it (rg_answers.c) */
 	bool checked; /* its answers are for the cluster.conf in force ... */
 	uint64_t round; /* ... and from a check that began after this round */
@@ -205,8 +205,6 @@ struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_is_member(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_has_member(const struct rg_cluster *c, uint32_t except);
 bool rg_takes_part(const struct rg_node *n); /* services may run there */
-bool rg_node_fails(const struct rg_node *n, enum rg_probe_id probe);
-bool rg_node_wavers(const struct rg_node *n, enum rg_probe_id probe);
 bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_any_lost(const struct rg_cluster *c);
 bool rg_switched_off(const struct rg_cluster *c); /* <rm disabled="1">: no service runs */

@@ -183,7 +183,7 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 		on_event_program(w, c, r);
 		return;
 	}
-	if (rg_probe_find(r->name) < RG_NPROBES || (r->name && !strcmp(r->name, "track"))) {
+	if (rg_same_text(r->name, RG_PROBE_NAME) || (r->name && !strcmp(r->name, "track"))) {
 		snprintf(c->op, sizeof(c->op), "%s", r->name);
 		snprintf(c->key, sizeof(c->key), "%s", strcmp(r->name, "track") ? r->argv[2] : env(r, "HAWSER_TRACK"));
 		return;

@@ -111,7 +111,7 @@ static void require_storage(struct probe *p, const struct rg_registry *agents)
 
 	for (unsigned i = 0; i < p->rm->n_policies; i++)
 		if (rg_tree_build(&p->rm->policies[i], agents, &tree, &of_validator, NULL) == 0)
-			rg_require_storage(&p->needs, tree, clu_path(CLU_PATH_LIBEXEC));
+			rg_require_storage(&p->needs, &p->rm->policies[i], tree, clu_path(CLU_PATH_LIBEXEC));
 }
 
 /* The program ends after CLU_PREFLIGHT_OUTPUT_MAX bytes, and is asked again for the rest. */

@@ -62,6 +62,7 @@ void rg_requirements_free(struct rg_requirements *r)
 	}
 	free(r->list);
 	clu_buf_free(&r->context);
+	clu_buf_free(&r->providers);
 	*r = (struct rg_requirements){ 0 };
 }
 

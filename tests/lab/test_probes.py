@@ -472,6 +472,7 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     cluster.wait_service("service:s", owner="n1")
     assert "running on n2" in sh(n1, "clusvcadm -e d -m n1")
     assert "holds files that s reads" in problems(n2)
+    assert "d has its disk there" in problems(n2)
     sh(n1, "clusvcadm -d s; clustat --survival; clusvcadm -e s -m n1")
     for service, node in ("d", "n1"), ("s", "n2"):
         done = n2.run("clusvcadm", "-r", service, "-m", node)
@@ -486,7 +487,7 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     sh(n1, "clusvcadm -d s")
     cluster.wait_service("service:d", owner="n1")
 
-    sh(n1, "clusvcadm -e s")
+    assert "d has its disk there" in sh(n1, "clusvcadm -e s 2>&1")
     assert "d hides the files of another service on n1" in problems(n2)
     sh(n1, "clusvcadm -d d && ! clusvcadm -e d && clusvcadm -r d -m n1 --force && clusvcadm -d d")
     assert put(n1, IP + reader, 'with="service:d" with_mode="soft"').code == 0
@@ -519,6 +520,8 @@ def test_a_failover_covers_no_files_of_another_service(cluster):
         cluster.wait_service("service:" + name, owner="n1", timeout=120)
     n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "ExecStopPost=/usr/bin/env -i sleep 4\n")
     sh(n1, "systemctl daemon-reload && clusvcadm -R s")
+    sh(n1, "clusvcadm -Z s; systemctl stop site; ! clustat --survival; systemctl start site; clusvcadm -U s")
+    sh(n1, "ccs_tool set --wait rm health_interval=2")
     assert "with --force" in " ".join(n1.run("clusvcadm", "--why", "d").out.split())
     assert not is_mounted(n1, "/var/my-data")
     sh(n1, "clusvcadm -r d --force && clusvcadm -R d")

@@ -99,16 +99,27 @@ static void require_resource(const struct walk *w, const char *libexec)
 		w->all->error = needs.error;
 }
 
-void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const char *libexec)
+void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec)
 {
+	bool provides = false;
+
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
 		const char *folder = rg_inst_value(i, rg_is_ocf_element(i) ? "directory" : "mountpoint");
 
 		if (folder && *folder && !strpbrk(folder, "\t\n"))
 			clu_buf_printf(&r->context, "%c\t%s\n", CLU_Q_MOUNTPOINT, folder);
-		r->has_volumes |= i->type->kind == CLU_RES_VOLUME || may_do_anything(i, libexec);
+		provides |= i->type->kind == CLU_RES_VOLUME || may_do_anything(i, libexec);
 	}
-	r->error = r->context.error ? r->context.error : r->error;
+	r->has_volumes |= provides;
+	if (p && (provides || !root || p->depend.first || p->with.first))
+		clu_buf_printf(&r->providers, "%s,", p->service);
+	r->error = r->context.error ?: r->providers.error ?: r->error;
+}
+
+static bool names_provider(const struct rg_requirements *r, const struct rg_ref *ref)
+{
+	return ref && (!strchr(ref->name, ':') || clu_preflight_share_name(ref->name, clu_buf_text(&r->providers)) ||
+			      names_provider(r, ref->next));
 }
 
 static void put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret)
@@ -153,10 +164,12 @@ static void require_reachable(const struct walk *w, struct rg_inst *root)
 
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec)
 {
-	struct walk w = { .all = r, .svc = p->name, .after_volumes = r->has_volumes && (p->depend.first || p->with.first) };
+	struct walk w = { .all = r, .svc = p->name };
 	struct rg_plan order = { 0 };
 
-	w.after_services = (p->depend.first || p->with.first) && (r->has_volumes || p->role);
+	w.after_services = p->role && (p->depend.first || p->with.first);
+	w.after_volumes = r->has_volumes && (w.after_services || names_provider(r, p->depend.first) || names_provider(r, p->with.first));
+	w.after_services |= w.after_volumes;
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
 		if (i->address)
 			*(strchr(i->address, ':') ? &w.has_ipv6 : &w.has_ipv4) = true;

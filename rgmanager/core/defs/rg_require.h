@@ -7,7 +7,7 @@
 #include "rg_tree.h"
 
 /* First for the trees of all services: a file of one service may be on the disk of another. libexec: Hawser's folder. */
-void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const char *libexec);
+void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
 /* And for each service whose routers may start here. */
 void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const struct rg_policy *p, struct rg_inst *root);
 /* Then for each service that the node may run. */

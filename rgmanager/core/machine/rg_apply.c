@@ -9,6 +9,7 @@
 static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	bool home = s->home && s->home == s->owner && s->req_verb == RG_V_RELOCATE;
+	const struct rg_obstacle *covered;
 	char why[RG_WHY_MAX];
 
 	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", *m->why ? m->why : "all its resources are started");
@@ -19,7 +20,8 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 		snprintf(why, sizeof(why), "it did not migrate: it was stopped, and started anew on %s", rg_node_name(rg, s->owner));
 		rg_svc_answer(rg, s, RG_EFAIL, why);
 	}
-	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : m->why);
+	covered = rg_obstacle_at(s, s->owner, RG_FILES_COVERED);
+	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : covered ? covered->why : m->why);
 	rg_arm_dependents(rg, s);
 }
 

@@ -189,13 +189,13 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	}
 }
 
-/* Only another start can show that the cause of a failed one is gone, so that needs no force. */
+/* Only another start can show that the cause of a failed one is gone, so that needs no force. A follower could not return. */
 static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target, bool force, char text[RG_WHY_MAX],
 	const char **why)
 {
 	const struct rg_obstacle *o = target ? rg_move_obstacle(&rg->cluster, s, target) : NULL;
 
-	if (!o || o->kind == RG_START_HAS_FAILED || (force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
+	if (!o || o == rg_obstacle_at(s, target, RG_START_HAS_FAILED) || (force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
 		return RG_ESUCCESS;
 	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, target), o->why,
 		o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");

@@ -27,22 +27,23 @@ static const struct rg_obstacle *own_move_obstacle(const struct rg_svc *s, uint3
 	return o;
 }
 
-/* A move also stops the services that must run with s. */
+/* A move also stops the services that must run with s. They do not keep it on a node that is unfit. */
 const struct rg_obstacle *rg_move_obstacle(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	const struct rg_obstacle *o = own_move_obstacle(s, nodeid);
-	bool leads = s->policy && s->policy->followed && tracked_ability(s, s->owner) != RG_UNABLE;
+	const struct rg_obstacle *own = own_move_obstacle(s, nodeid), *o = own && own->kind != RG_START_HAS_FAILED ? own : NULL;
+	bool leads = s->policy && s->policy->followed && tracked_ability(s, s->owner) != RG_UNABLE &&
+		     !rg_is_avoided(rg_node_find(c, s->owner));
 
 	for (struct rg_svc *const *f = c->svcs; leads && !o && f < c->svcs + c->n_svcs; f++) {
 		struct clu_buf leaders = CLU_BUF_INIT;
 
-		if (!(*f)->n_obstacles || (*f)->state != RG_STARTED || (*f)->owner != s->owner || !rg_has_hard_with(c, *f))
+		if (*f == s || !(*f)->n_obstacles || !s->owner || (*f)->owner != s->owner || !rg_is_wanted(*f) || !rg_has_hard_with(c, *f))
 			continue;
 		rg_put_leaders(c->rm, (*f)->policy, &leaders);
 		o = clu_preflight_share_name(clu_buf_text(&leaders), s->name) ? own_move_obstacle(*f, nodeid) : NULL;
 		clu_buf_free(&leaders);
 	}
-	return o;
+	return o ?: own;
 }
 
 /* No agent refuses a mount over files that are only read, so no start tries it. A disk may return to the node that just had it. */

@@ -24,6 +24,7 @@ bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s);
 /* Does the start of s need other, directly or through others? */
 bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other);
 const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s); /* the first one; NULL: none */
+bool rg_is_wanted(const struct rg_svc *s); /* it runs, or will run again by itself */
 bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s); /* its next start goes to s->target */
 uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s); /* that one, or the best; 0: none */
 /* The services that have to leave the node before s starts there, by apart= and by demand=. From *at = 0 until NULL. */

@@ -12,7 +12,6 @@ enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc
 bool rg_place_avoid(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, enum rg_why_not why,
 	const char *const *other);
 bool rg_wants_to_start(const struct rg_svc *s); /* as soon as it has a place */
-bool rg_is_wanted(const struct rg_svc *s); /* it runs, or will run again by itself */
 bool rg_names(const struct rg_relation *r, const struct rg_svc *other);
 /* The node could run it, if it ran what the service needs. */
 bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);

@@ -353,7 +353,7 @@ static void begin(struct rg *rg)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		if (c->svcs[i]->owner == rg->self && c->svcs[i]->state != RG_STOPPING)
 			clu_buf_printf(&p->run.context, "%c\t%s\n", CLU_Q_RUNNING, c->svcs[i]->name);
-		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
+		rg_require_storage(&p->run, c->svcs[i]->policy, newest_tree(c->svcs[i]), rg->opt.libexec);
 		if (c->svcs[i]->policy && c->svcs[i]->state != RG_DISABLED && rg_may_inherit(c, c->svcs[i], rg->self))
 			rg_require_routers(&p->run, c->rm, c->svcs[i]->policy, newest_tree(c->svcs[i]));
 	}

@@ -184,7 +184,7 @@ static void add_service(const struct rg *rg, const struct rg_svc *s, bool under_
 	const struct rg_obstacle *blocker = s->state == RG_STARTED || s->state == RG_DISABLED ? NULL : rg_start_blocker(rg, s);
 
 	if (blocker) {
-		if (has_room(r))
+		if ((blocker->kind != RG_COVERS_FILES || !s->last_owner || has_moved_since_update(rg, s)) && has_room(r))
 			clu_buf_printf(&r->text, "%s cannot start: %s reports that %s\n", s->name,
 				rg_node_name(rg, blocker->nodeid), blocker->why);
 		return;

@@ -80,6 +80,8 @@ static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f.from = from;
 	f.to = to;
 	f.proven = rg_ids_has(&was->local->uptime.ran_on, to);
+	if (to && !why->len && rg_obstacle_at(was, to, RG_FILES_COVERED))
+		clu_buf_str(why, rg_obstacle_at(was, to, RG_FILES_COVERED)->why);
 	for (unsigned i = 0; to && i < s->n_obstacles && !why->len; i++)
 		if (s->obstacles[i].ability == RG_UNABLE && s->obstacles[i].nodeid != to)
 			clu_buf_printf(why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),

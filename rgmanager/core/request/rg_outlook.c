@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "clu_preflight.h"
+#include "clu_votes.h"
 #include "rg_preflight.h"
 #include "rg_request_priv.h"
 
@@ -98,16 +99,6 @@ static void add_tracked(const struct rg_svc *s, struct findings *all)
 	}
 }
 
-static bool has_tie_breaker(const struct rg_rm *rm)
-{
-	const struct clu_node *root = clu_conf_root(rm->conf);
-
-	for (const struct clu_node *n = clu_node_child(root, NULL); n; n = clu_node_next(n, NULL))
-		if (rg_meta_yes(clu_node_attr(n, "auto_tie_breaker")))
-			return true;
-	return false;
-}
-
 static void add_node(const struct rg *rg, const struct rg_node *n, struct findings *all)
 {
 	const Hawser__RgPreflight *result = rg_preflight_of(rg, n->nodeid);
@@ -130,6 +121,7 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	Hawser__RgOutlook o = HAWSER__RG_OUTLOOK__INIT;
 	struct findings all = { .n = 0 };
 	struct clu_buf answer = CLU_BUF_INIT;
+	struct clu_votes votes;
 
 	if (!c->rm) {
 		clu_out_reply(rg->out, client, -EBUSY, NULL, 0);
@@ -146,7 +138,8 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	}
 	o.pending = rg_preflight_pending(rg);
 	o.maintenance_us = rg_maintenance_since_us(rg);
-	o.tie_breaker = has_tie_breaker(c->rm);
+	clu_votes_read(c->rm->conf, &votes);
+	o.tie_breaker = votes.tie_winner != 0;
 	o.maintenance_steady = rg_maintenance_is_steady(c);
 	o.maintenance_ends = c->maintenance && c->maintenance != RG_MAINT_ON;
 	o.locked = c->locked;

@@ -208,7 +208,7 @@ static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct 
 {
 	uint32_t node = rg_only_failing_node(&rg->cluster, s);
 
-	if (node && rg_move_obstacle(&rg->cluster, s, node)->kind == RG_START_HAS_FAILED) {
+	if (node && rg_move_obstacle(&rg->cluster, s, node) == rg_obstacle_at(s, node, RG_START_HAS_FAILED)) {
 		clu_buf_str(&remedy->text, "remove the cause, then ");
 		clu_remedy_add(remedy, CLU_DO_RELOCATE, s->name, rg_node_name(rg, node));
 	} else {

@@ -365,9 +365,27 @@ static void owner_without_link_tries_a_node_with_a_finding_once(void **state)
 	assert_non_null(rg_move_obstacle(&c, &s, 2));
 }
 
+static void a_follower_keeps_its_leader_only_on_a_healthy_node(void **state)
+{
+	struct world *w = w_new(WITH("1", PING "><service name='f' with='service:web'/"));
+	const struct rg_obstacle failed = { 2, RG_START_HAS_FAILED, RG_UNABLE, .why = "" };
+
+	w->proto = RG_PROTO_MAX;
+	w_boot_all(w, 2);
+	w_expect(w, "service:f", RG_STARTED, 1);
+	for (unsigned node = 1; node <= 2; node++)
+		assert_int_equal(rg_obstacle_set(w_svc(w, node, "service:f"), &failed), 0);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	w_fail(w, "1 health ping");
+	checks(w, 3);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_follower_keeps_its_leader_only_on_a_healthy_node),
 		cmocka_unit_test(owner_without_link_tries_a_node_with_a_finding_once),
 		cmocka_unit_test(service_goes_where_the_fewest_tracks_fail),
 		cmocka_unit_test(link_that_all_nodes_lose_and_regain_moves_nothing),

@@ -400,7 +400,8 @@ static void choose_text(struct answering *a)
 	a->text = a->planned;
 	if (cman_conf_is_whole(running, value) && !cman_conf_value(running, "hawser", "joined_with", value, sizeof(value)) &&
 		cman_conf_value(running, "hawser", "config_version", value, sizeof(value)) &&
-		(strtoull(value, NULL, 10) >= a->facts.version || cman_change_may_wait(running, clu_buf_text(a->planned))))
+		(!a->planned->len || strtoull(value, NULL, 10) >= a->facts.version ||
+			cman_change_may_wait(running, clu_buf_text(a->planned))))
 		a->text = &a->running;
 	(void)cman_conf_value(clu_buf_text(a->text), "hawser", "digest", a->facts.digest, sizeof(a->facts.digest));
 	a->facts.text_len = a->text->len <= CMAN_PEER_TEXT_MAX ? (uint32_t)a->text->len : 0;
@@ -509,6 +510,12 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 	a.plan = &plan;
 	if (name && cman_doc_joined_plainly()) {
 		r = cman_doc_plan(conf, name, &none, &plan, &text, &warns, errs);
+		/* While a name has no address, a node can join only with what corosync runs with here. */
+		if (r < 0 && cman_doc_plan_in_part(conf, name, &plan)) {
+			clu_buf_free(errs);
+			clu_buf_free(&text);
+			r = 0;
+		}
 	} else {
 		const struct cman_member *own;
 		const struct cman_info *info;

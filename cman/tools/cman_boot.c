@@ -50,15 +50,13 @@ static bool any_is_unresolved(const struct clu_conf *conf, char what[WHAT_MAX])
 	return false;
 }
 
-bool cman_boot_is_outdated(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret)
+bool cman_boot_can_borrow(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
-	int best;
 
 	if (!cman_doc_plan_in_part(conf, node_name, ret) || ret->transport != CMAN_KNET || cman_peer_ask_at_join(ret, peers) < 0)
 		return false;
-	best = cman_peer_best(ret, peers);
-	return best >= 0 && peers[best].facts.version > ret->config_version;
+	return cman_peer_best(ret, peers) >= 0;
 }
 
 /* The join itself reports a document that cannot be read. */
@@ -72,7 +70,7 @@ static bool lacks_something(const char *node_name, char what[WHAT_MAX])
 	if (cman_doc_get(&conf, CMAN_VALIDATE_NONE, &errs) == 0 && !any_is_unresolved(conf, what) && !node_name &&
 		!cman_name_own(conf, NULL, &errs))
 		snprintf(what, WHAT_MAX, "this machine has neither the name nor the address of a cluster node yet");
-	if (*what && cman_boot_is_outdated(conf, node_name, &plan))
+	if (*what && cman_boot_can_borrow(conf, node_name, &plan))
 		*what = '\0';
 	clu_conf_unref(conf);
 	clu_buf_free(&errs);

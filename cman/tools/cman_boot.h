@@ -5,8 +5,8 @@
 
 #include "cman_plan.h"
 
-/* A name in conf has no address, but a member runs with a later version. ret gets a plan without those addresses. */
-bool cman_boot_is_outdated(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret);
+/* A name in conf has no address, but a member offers its corosync.conf. ret gets a plan without those addresses. */
+bool cman_boot_can_borrow(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret);
 /* During systemd's boot, waits for that, or until all names resolve and one node is this machine. node_name: -n, or NULL. */
 void cman_boot_await_names(const char *node_name);
 

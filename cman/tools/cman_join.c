@@ -191,7 +191,7 @@ static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_c
 	if (r < 0)
 		return r;
 	r = cman_doc_plan(*ret_conf, o->node_name, &o->over, plan, text, warns, errs);
-	if (r < 0 && !o->check_only && !cman_over_any(&o->over) && cman_boot_is_outdated(*ret_conf, o->node_name, plan)) {
+	if (r < 0 && !o->check_only && !cman_over_any(&o->over) && cman_boot_can_borrow(*ret_conf, o->node_name, plan)) {
 		clu_buf_free(errs);
 		clu_buf_free(text); /* take_newer() brings it */
 		return 0;
@@ -269,7 +269,7 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 		r = -ENOENT;
 	} else if (has_former_address(plan, &theirs, errs)) {
 		r = -EADDRNOTAVAIL;
-	} else if (peers[best].facts.version != plan->config_version ||
+	} else if (!text->len || peers[best].facts.version != plan->config_version ||
 		!cman_change_may_join(clu_buf_text(&theirs), clu_buf_text(text))) {
 		/* Else only the releases differ, and this start is the one that takes the new settings over. */
 		printf("Joining with what %s runs with (version %" PRIu64 " of cluster.conf; here is %" PRIu64 ")\n",
@@ -343,7 +343,7 @@ int cman_join(const struct cman_join_opts *given)
 	if (!o->bare && take_newer(&plan, &text, &errs) < 0)
 		goto out;
 	if (!text.len)
-		clu_buf_str(&errs, "a name in cluster.conf has no address, and the member with a later version no longer answers: try again\n");
+		clu_buf_str(&errs, "a name in cluster.conf has no address, and the running cluster no longer answers: try again\n");
 	if (!text.len || cman_doc_write(&plan, &text, true, path, sizeof(path), &errs) < 0)
 		goto out;
 	rc = start_and_wait(o, &plan, path, &errs);

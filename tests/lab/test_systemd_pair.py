@@ -78,14 +78,33 @@ def test_a_boot_waits_for_late_names(cluster):
     assert owner_and_standby(cluster) == (owner, standby)
 
 
+def with_unknown_node(agreed):
+    return agreed.replace('two_node="1"', "").replace(
+        "</clusternodes>", '<clusternode name="typo" nodeid="9"%s</clusternodes>'
+        % ('><altname name="typo2"/></clusternode>' if "<altname" in agreed else "/>"))
+
+
+def test_a_boot_joins_a_cluster_whose_new_node_has_no_address(cluster):
+    owner, standby = owner_and_standby(cluster)
+    agreed, boots = owner.read("/etc/cluster/cluster.conf"), standby.boots()
+    owner.write("/var/next.conf", lab_conf.raise_version(with_unknown_node(agreed)))
+    owner.run("ccs_tool", "update", "/var/next.conf", timeout=60, check=True)
+    standby.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: standby.boots() > boots and standby.is_up(), "the reboot", timeout=120)
+    wait_for(lambda: "is now running on " + standby.name in standby.run(
+        "clusvcadm", "-r", "lvs", "-m", standby.name, timeout=60).out, "a move to it", timeout=90, every=1)
+    owner.write("/var/next.conf", lab_conf.raise_version(lab_conf.raise_version(agreed)))
+    owner.run("ccs_tool", "update", "/var/next.conf", timeout=60, check=True)
+    owner.run("clusvcadm", "-r", "lvs", "-m", owner.name, timeout=60, check=True)
+    assert owner_and_standby(cluster) == (owner, standby)
+
+
 def test_a_boot_needs_no_name_that_the_running_cluster_has_dropped(cluster):
     owner, standby = owner_and_standby(cluster)
     conf, boots = "/etc/cluster/cluster.conf", standby.boots()
     agreed = owner.read(conf)
     standby.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
-    standby.write(conf, agreed.replace('two_node="1"', "").replace(
-        "</clusternodes>", '<clusternode name="typo" nodeid="9"%s</clusternodes>'
-        % ('><altname name="typo2"/></clusternode>' if "<altname" in agreed else "/>")), 0o640)
+    standby.write(conf, with_unknown_node(agreed), 0o640)
     owner.write("/var/next.conf", lab_conf.raise_version(agreed))
     owner.run("ccs_tool", "update", "/var/next.conf", timeout=60, check=True)
     standby.run("systemctl", "--no-block", "reboot", check=True)

@@ -113,7 +113,7 @@ void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, st
 	r->has_volumes |= provides;
 	if (p && (provides || !root || p->depend.first || p->with.first))
 		clu_buf_printf(&r->providers, "%s,", p->service);
-	r->error = r->context.error ?: r->providers.error ?: r->error;
+	r->error = r->context.error || r->providers.error ? -ENOMEM : r->error;
 }
 
 static bool names_provider(const struct rg_requirements *r, const struct rg_ref *ref)
@@ -168,7 +168,8 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	struct rg_plan order = { 0 };
 
 	w.after_services = p->role && (p->depend.first || p->with.first);
-	w.after_volumes = r->has_volumes && (w.after_services || names_provider(r, p->depend.first) || names_provider(r, p->with.first));
+	w.after_volumes = r->has_volumes &&
+			  (w.after_services || names_provider(r, p->depend.first) || names_provider(r, p->with.first));
 	w.after_services |= w.after_volumes;
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
 		if (i->address)

@@ -154,7 +154,8 @@ void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
 	struct rg_obstacle o = { .nodeid = s->owner, .kind = RG_START_HAS_FAILED, .ability = RG_UNABLE };
 	bool related = s->policy && s->policy->related; /* the text may explain why another service stays */
 
-	snprintf(o.why, sizeof(o.why), "%s%s last start there failed: %.500s", related ? s->name : "its", related ? "'s" : "", why);
+	snprintf(o.why, sizeof(o.why), "%s%s last start there failed: %.500s",
+		related ? s->name : "its", related ? "'s" : "", why);
 	if (rg_node_find(&rg->cluster, s->owner)->answers && rg_obstacle_set(s, &o) < 0)
 		rg->error = -ENOMEM;
 }

@@ -195,7 +195,8 @@ static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target
 {
 	const struct rg_obstacle *o = target ? rg_move_obstacle(&rg->cluster, s, target) : NULL;
 
-	if (!o || o == rg_obstacle_at(s, target, RG_START_HAS_FAILED) || (force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
+	if (!o || o == rg_obstacle_at(s, target, RG_START_HAS_FAILED) ||
+		(force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
 		return RG_ESUCCESS;
 	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, target), o->why,
 		o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");

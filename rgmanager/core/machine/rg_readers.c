@@ -21,7 +21,9 @@ void rg_readers_review(struct rg *rg)
 	const struct rg_cluster *c = &rg->cluster;
 
 	for (struct rg_svc **s = c->svcs; s < c->svcs + c->n_svcs; s++) {
-		if ((*s)->n_obstacles && (*s)->state == RG_STARTED && rg_is_member(c, (*s)->owner) && rg_node_find(c, (*s)->owner)->answers)
+		const struct rg_node *owner = (*s)->n_obstacles ? rg_node_find(c, (*s)->owner) : NULL;
+
+		if (owner && owner->answers && (*s)->state == RG_STARTED)
 			rg_obstacles_drop(*s, 0, RG_FILES_COVERED);
 		for (struct rg_obstacle *o = (*s)->obstacles; o && o < (*s)->obstacles + (*s)->n_obstacles; o++)
 			if (o->kind == RG_FILES_COVERED)

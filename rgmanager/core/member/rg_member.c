@@ -72,9 +72,8 @@ void rg_reply_code(struct rg *rg, uint64_t client, int code, const char *why)
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 
 	a.code = code;
-	a.done = true;
 	a.why = (char *)why;
-	clu_out_reply_pb(rg->out, client, 0, &a.base);
+	rg_reply_with(rg, client, &a, &(struct clu_buf)CLU_BUF_INIT);
 }
 
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,

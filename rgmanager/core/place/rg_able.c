@@ -37,7 +37,8 @@ const struct rg_obstacle *rg_move_obstacle(const struct rg_cluster *c, const str
 	for (struct rg_svc *const *f = c->svcs; leads && !o && f < c->svcs + c->n_svcs; f++) {
 		struct clu_buf leaders = CLU_BUF_INIT;
 
-		if (*f == s || !(*f)->n_obstacles || !s->owner || (*f)->owner != s->owner || !rg_is_wanted(*f) || !rg_has_hard_with(c, *f))
+		if (*f == s || !(*f)->n_obstacles || !s->owner || (*f)->owner != s->owner ||
+			!rg_is_wanted(*f) || !rg_has_hard_with(c, *f))
 			continue;
 		rg_put_leaders(c->rm, (*f)->policy, &leaders);
 		o = clu_preflight_share_name(clu_buf_text(&leaders), s->name) ? own_move_obstacle(*f, nodeid) : NULL;
@@ -46,7 +47,7 @@ const struct rg_obstacle *rg_move_obstacle(const struct rg_cluster *c, const str
 	return o ?: own;
 }
 
-/* No agent refuses a mount over files that are only read, so no start tries it. A disk may return to the node that just had it. */
+/* No agent refuses a mount over files that are only read, so no start tries it. A disk may return to where it just was. */
 static const struct rg_obstacle *bar_at(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	bool is_forced = s->req_verb && s->req_force && (!s->req_asked || s->req_asked == nodeid);

@@ -131,19 +131,22 @@ static void report_further_active(const struct rg *rg, const struct rg_svc *s, c
 			r->differs = true;
 		}
 	for (unsigned i = 0; i < s->n_obstacles; i++)
-		r->differs |= s->obstacles[i].nodeid == rg->self && s->obstacles[i].kind == RG_ACTIVE_THERE && s->obstacles[i].resource != first;
+		r->differs |= s->obstacles[i].nodeid == rg->self && s->obstacles[i].kind == RG_ACTIVE_THERE &&
+			      s->obstacles[i].resource != first;
 }
 
 /* The check may have found no process of it. An update may relate the two, so it ends the wait for a frozen or stopped one. */
 static bool has_pausing_reader(const struct rg *rg, const struct rg_obstacle *o, const struct rg_requirements *all)
 {
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
 	for (const struct rg_requirement *q = all->list; *o->services && q < all->list + all->n; q++) {
 		const struct rg_svc *s = clu_preflight_share_name(o->services, q->svc) ? rg_svc_find(&rg->cluster, q->svc) : NULL;
 
 		if (!s || (s->owner ?: s->last_owner) != rg->self)
 			continue;
 		if (s->owner && !(s->flags & RG_FLAG_FROZEN) ? s->state != RG_STARTED || s->txn != q->txn
-							     : (s->owner || rg_is_wanted(s)) && rg_node_find(&rg->cluster, rg->self)->checked)
+							     : (s->owner || rg_is_wanted(s)) && me->checked)
 			return true;
 	}
 	return false;
@@ -168,7 +171,8 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);
 		const struct rg_obstacle *now = *found[kind].why ? &found[kind] : NULL;
 
-		if ((changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS) || (known && has_pausing_reader(rg, known, all)))
+		if ((changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS) ||
+			(known && has_pausing_reader(rg, known, all)))
 			now = known;
 		if (now && (kind == RG_CANNOT_START || kind == RG_COVERS_FILES) && ++r->hindrances > MAX_HINDRANCES)
 			now = NULL;

@@ -65,19 +65,15 @@ static void send_verdict(struct rg *rg)
 	}
 }
 
-/* The verdict stays. A result of the earlier definition does not count, and the new one runs at once. */
-static void drop_run(struct rg *rg, struct rg_probe_run *p)
-{
-	if (p->child)
-		clu_out_kill(rg->out, p->child);
-	p->child = p->due_ms = 0;
-	p->outdated = false;
-}
-
 void rg_probes_act(struct rg *rg)
 {
-	if (rg->probe.outdated)
-		drop_run(rg, &rg->probe);
+	/* The verdict stays. A result of the earlier definition does not count, and the new one runs at once. */
+	if (rg->probe.outdated) {
+		if (rg->probe.child)
+			clu_out_kill(rg->out, rg->probe.child);
+		rg->probe.child = rg->probe.due_ms = 0;
+		rg->probe.outdated = false;
+	}
 	if (!is_in_force(rg))
 		rg->probe.known = rg->probe.fails = false;
 	if (rg->now_ms >= rg_probes_deadline(rg))
@@ -85,15 +81,18 @@ void rg_probes_act(struct rg *rg)
 	send_verdict(rg);
 }
 
-static void take_result(struct rg_probe_run *p, const struct clu_child_end *e)
+bool rg_probe_ended(struct rg *rg, const struct clu_child_end *e)
 {
+	struct rg_probe_run *p = &rg->probe;
 	const char *output = e->tail ? e->tail : "";
 	bool failed = e->exit_code != 0;
 
+	if (!p->child || p->child != e->id)
+		return false;
 	p->child = 0;
 	p->against = failed != p->fails ? p->against + 1 : 0;
 	if (p->known && p->against < IN_A_ROW)
-		return;
+		return true;
 	p->known = true;
 	p->fails = failed;
 	p->against = 0;
@@ -104,12 +103,5 @@ static void take_result(struct rg_probe_run *p, const struct clu_child_end *e)
 	else
 		snprintf(p->why, sizeof(p->why), "the health check returned %d%s%.*s", e->exit_code, *output ? ": " : "",
 			(int)strcspn(output, "\n"), output);
-}
-
-bool rg_probe_ended(struct rg *rg, const struct clu_child_end *e)
-{
-	if (!rg->probe.child || rg->probe.child != e->id)
-		return false;
-	take_result(&rg->probe, e);
 	return true;
 }

@@ -23,7 +23,8 @@ struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b)
 {
 	return a == b || (a && b && rg_obstacle_weight(a) == rg_obstacle_weight(b) && a->resource == b->resource &&
-				 a->outlasts_stop == b->outlasts_stop && !strcmp(a->why, b->why) && !strcmp(a->services, b->services));
+				 a->outlasts_stop == b->outlasts_stop && !strcmp(a->why, b->why) &&
+				 !strcmp(a->services, b->services));
 }
 
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o)

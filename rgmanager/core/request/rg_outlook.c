@@ -71,29 +71,22 @@ static void add_checked(const struct rg *rg, const Hawser__RgPreflight *result, 
 	}
 }
 
-static void add_missing_agents(const struct rg *rg, const struct rg_svc *s, struct findings *all)
+/* Missing agents and failed tracks are in the replicated state, and in no result of a check. */
+static void add_service(const struct rg *rg, const struct rg_svc *s, struct findings *all)
 {
-	for (unsigned i = 0; i < s->n_lacks && all->n < MAX_FINDINGS; i++) {
-		Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
+	Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
 
-		f.svc = (char *)s->name;
+	f.svc = (char *)s->name;
+	f.remedy = (char *)"install or repair the agent";
+	for (unsigned i = 0; i < s->n_lacks; i++) {
 		f.why = s->lacks[i].why;
-		f.remedy = (char *)"install or repair the agent";
 		if (rg_is_member(&rg->cluster, s->lacks[i].nodeid) && rg_may_inherit(&rg->cluster, s, s->lacks[i].nodeid))
 			add(all, f, s->lacks[i].nodeid, 0);
 	}
-}
-
-static void add_tracked(const struct rg_svc *s, struct findings *all)
-{
-	for (unsigned i = 0; i < s->n_obstacles && all->n < MAX_FINDINGS; i++) {
-		Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
-
-		f.svc = (char *)s->name;
+	f.remedy = (char *)"repair what the service tracks";
+	for (unsigned i = 0; i < s->n_obstacles; i++) {
 		f.why = s->obstacles[i].why;
-		f.remedy = (char *)"repair what the service tracks";
-		if (s->state == RG_STARTED && s->obstacles[i].nodeid == s->owner)
-			f.file = (char *)CLU_FOUND_UNFIT_OWNER;
+		f.file = (char *)(s->state == RG_STARTED && s->obstacles[i].nodeid == s->owner ? CLU_FOUND_UNFIT_OWNER : "");
 		if (s->obstacles[i].kind == RG_TRACKED && s->obstacles[i].ability != RG_ABLE && !s->gone)
 			add(all, f, s->obstacles[i].nodeid, 0);
 	}
@@ -131,8 +124,7 @@ void rg_outlook(struct rg *rg, uint64_t client)
 		if (n->present)
 			add_node(rg, n, &all);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
-		add_missing_agents(rg, c->svcs[i], &all);
-		add_tracked(c->svcs[i], &all);
+		add_service(rg, c->svcs[i], &all);
 		if (c->svcs[i]->state == RG_DISABLED && c->svcs[i]->local->uptime.failed && !*c->svcs[i]->decision.disabled.who)
 			clu_pb_add_text(&all.packed, CLU_PB_FIELD(rg_outlook, given_up), c->svcs[i]->name);
 	}

@@ -251,13 +251,13 @@ static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 
 /*
  * The service was stopped as it had been started. In maintenance mode, or while no rgmanager ran, an operator may have started
- * what only the new tree has. So the stop goes on with that tree.
+ * what only the new tree has. So the stop goes on with that tree. A renamed service may have run under both names.
  */
 static void stop_next_tree(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 	struct rg_plan down = { 0 }, up = { 0 };
-	bool differs = rg_delta(l->tree, l->next, &down, &up) != RG_SAME;
+	bool differs = rg_delta(l->tree, l->next, &down, &up) != RG_SAME || strcmp(l->tree->key, l->next->key) != 0;
 
 	rg_plan_free(&down);
 	rg_plan_free(&up);

@@ -484,6 +484,7 @@ def test_a_start_covers_no_files_of_another_service(cluster, reader):
     assert done.code and found in done.out + done.err, done
     assert "in its with=" in " ".join(n2.run("clusvcadm", "--why", "d").out.split())
     assert not is_mounted(n1, "/var/www")
+    assert "service:d" in sh(n1, "clusvcadm -d s --dry-run")
     sh(n1, "clusvcadm -d s")
     cluster.wait_service("service:d", owner="n1")
 

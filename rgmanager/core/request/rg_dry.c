@@ -109,6 +109,12 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 			m.why = (char *)"only services of one resource with a migrate action can migrate";
 		if (m.code == RG_O_STOPPED && own && !own->outlasts_stop)
 			rg_obstacles_drop(s, s->owner, RG_ACTIVE_THERE);
+		for (unsigned k = 0; m.code == RG_O_STOPPED && !rg_is_wanted(s) && k < c->cluster.n_svcs; k++) {
+			const struct rg_obstacle *covers = rg_obstacle_at(c->cluster.svcs[k], s->owner, RG_COVERS_FILES);
+
+			if (covers && !strcmp(covers->services, s->name))
+				rg_obstacles_drop(c->cluster.svcs[k], s->owner, RG_COVERS_FILES);
+		}
 		if (m.code == RG_O_STOPPED)
 			rg_claims_release(&c->cluster.claims, s->name, s->owner);
 		rg_apply(c, s->owner, &m);

@@ -519,8 +519,11 @@ def test_a_failover_covers_no_files_of_another_service(cluster):
     n2.crash()
     for name in "base", "own":
         cluster.wait_service("service:" + name, owner="n1", timeout=120)
-    n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "ExecStopPost=/usr/bin/env -i sleep 4\n")
+    # Each stop of the reader includes a fresh check, which finds no process that reads.
+    n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "ExecStopPost=-/usr/bin/env -u CONFIG "
+             "sh -c '%s --survival >/var/checked 2>&1'\n" % sh(n1, "command -v clustat"))
     sh(n1, "systemctl daemon-reload && clusvcadm -R s")
+    assert "d is waiting" in n1.read("/var/checked")
     sh(n1, "clusvcadm -Z s; systemctl stop site; ! clustat --survival; systemctl start site; clusvcadm -U s")
     sh(n1, "ccs_tool set --wait rm health_interval=2")
     assert "with --force" in " ".join(n1.run("clusvcadm", "--why", "d").out.split())

@@ -135,7 +135,7 @@ static void report_further_active(const struct rg *rg, const struct rg_svc *s, c
 			      s->obstacles[i].resource != first;
 }
 
-/* The check may have found no process of it. An update may relate the two, so it ends the wait for a frozen or stopped one. */
+/* The check may have found no process of it. After an update a stopped one may need this disk, and counts no longer. */
 static bool has_pausing_reader(const struct rg *rg, const struct rg_obstacle *o, const struct rg_requirements *all)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
@@ -145,8 +145,8 @@ static bool has_pausing_reader(const struct rg *rg, const struct rg_obstacle *o,
 
 		if (!s || (s->owner ?: s->last_owner) != rg->self)
 			continue;
-		if (s->owner && !(s->flags & RG_FLAG_FROZEN) ? s->state != RG_STARTED || s->txn != q->txn
-							     : (s->owner || rg_is_wanted(s)) && me->checked)
+		if (s->owner ? s->flags & RG_FLAG_FROZEN || s->state != RG_STARTED || s->txn != q->txn
+			     : rg_is_wanted(s) && me->checked)
 			return true;
 	}
 	return false;

@@ -520,7 +520,7 @@ def test_a_failover_covers_no_files_of_another_service(cluster):
     for name in "base", "own":
         cluster.wait_service("service:" + name, owner="n1", timeout=120)
     # Each stop of the reader includes a fresh check, which finds no process that reads.
-    n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "ExecStopPost=-/usr/bin/env -u CONFIG "
+    n1.write(UNITS + "site.service", n1.read(UNITS + "site.service") + "[Service]\nExecStopPost=-env -u CONFIG "
              "sh -c '%s --survival >/var/checked 2>&1'\n" % sh(n1, "command -v clustat"))
     sh(n1, "systemctl daemon-reload && clusvcadm -R s")
     assert "d is waiting" in n1.read("/var/checked")

@@ -138,7 +138,7 @@ def test_writes_go_on_when_drbdadm_cannot_run_the_handler(mirror):
 
 def test_a_standby_without_the_handler_is_not_in_sync(mirror):
     sh(mirror.standby, "sed -i /handlers/d /etc/drbd.conf")
-    await_status(mirror.primary, mirror.standby.address + ": standby.*unsafe")
+    await_status(mirror.primary, mirror.standby.address + ": standby, has a copy that could not take over")
     sh(mirror.standby, DRBD)
     mirror.await_standby()
 

@@ -77,8 +77,9 @@ static void add(struct list *l, const char *path, const char *key, const char *v
 		l->cap = cap;
 	}
 	e = &l->e[l->n++];
-	snprintf(e->key, sizeof(e->key), "%s%s%s", path, *path ? "." : "", key);
-	snprintf(e->value, sizeof(e->value), "%s", value);
+	if (snprintf(e->key, sizeof(e->key), "%s%s%s", path, *path ? "." : "", key) < 0 ||
+	    snprintf(e->value, sizeof(e->value), "%s", value) < 0)
+		l->error = -EINVAL;
 }
 
 /* Sections that may come more than once are told apart by their first key. */

@@ -8,13 +8,18 @@
 #include <string.h>
 
 #include "clu_capture.h"
+#include "cman_call.h"
+#include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_name.h"
 #include "cman_peer.h"
 
 #define PAUSE_MS 1000 /* a name service announces nothing */
+#define PATIENCE_MS 60000 /* with a name service that boots too */
 #define SYSTEMCTL_S 30
 #define WHAT_MAX 400
+#define NOWHERE_4 "127.255."
+#define NOWHERE_6 "100::"
 
 static bool is_boot(void)
 {
@@ -59,8 +64,57 @@ bool cman_boot_can_borrow(const struct clu_conf *conf, const char *node_name, st
 	return cman_peer_best(ret, peers) >= 0;
 }
 
+static bool has_all_addresses(const struct cman_plan *p, unsigned node)
+{
+	for (unsigned link = 0; link < p->n_links; link++)
+		if (!*p->nodes[node].addr[link])
+			return false;
+	return true;
+}
+
+/*
+ * The other nodes keep their ids and votes, so quorum and fencing are as if they were switched off. Their addresses are of the
+ * loopback network or of the discard prefix (RFC 6666). cmand replaces those when the names resolve.
+ */
+bool cman_boot_plan_without_names(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret)
+{
+	int64_t lead = 0; /* in votes, of the nodes with addresses */
+
+	if (!cman_doc_plan_in_part(conf, node_name, ret) || ret->transport != CMAN_KNET || !has_all_addresses(ret, ret->own))
+		return false;
+	for (unsigned i = 0; i < ret->n_nodes; i++) {
+		struct cman_plan_node *n = &ret->nodes[i];
+
+		lead += has_all_addresses(ret, i) ? n->votes : -(int64_t)n->votes;
+		for (unsigned link = 0; link < ret->n_links; link++)
+			if (!*n->addr[link])
+				snprintf(n->addr[link], CMAN_ADDR_LEN,
+					strchr(ret->nodes[ret->own].addr[link], ':') ? NOWHERE_6 "%u:%u" : NOWHERE_4 "%u.%u",
+					link + 1, i + 1);
+	}
+	return lead > 0;
+}
+
+static bool cluster_began_without_us(const struct clu_conf *conf, const char *node_name, struct cman_plan *plan)
+{
+	const struct cman_overrides none = CMAN_NO_OVERRIDES;
+	static struct cman_peer peers[CMAN_MAX_NODES];
+	struct clu_buf theirs = CLU_BUF_INIT, of_join = CLU_BUF_INIT;
+	char address[CMAN_ADDR_LEN] = "";
+	bool planned = cman_doc_plan_in_part(conf, node_name, plan) ||
+		       cman_doc_plan(conf, node_name, &none, plan, &of_join, &of_join, &of_join) == 0;
+	bool asked = planned && plan->transport == CMAN_KNET && !cman_peer_ask_at_join(plan, peers);
+	int best = asked ? cman_peer_best(plan, peers) : -1;
+
+	if (best >= 0 && !cman_peer_fetch(plan, (unsigned)best, &peers[best], &theirs))
+		cman_conf_address(clu_buf_text(&theirs), plan->nodes[plan->own].name, address);
+	clu_buf_free(&theirs);
+	clu_buf_free(&of_join);
+	return !strncmp(address, NOWHERE_4, strlen(NOWHERE_4)) || !strncmp(address, NOWHERE_6, strlen(NOWHERE_6));
+}
+
 /* The join itself reports a document that cannot be read. */
-static bool lacks_something(const char *node_name, char what[WHAT_MAX])
+static bool lacks_something(const char *node_name, bool overdue, char what[WHAT_MAX])
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
@@ -70,22 +124,27 @@ static bool lacks_something(const char *node_name, char what[WHAT_MAX])
 	if (cman_doc_get(&conf, CMAN_VALIDATE_NONE, &errs) == 0 && !any_is_unresolved(conf, what) && !node_name &&
 		!cman_name_own(conf, NULL, &errs))
 		snprintf(what, WHAT_MAX, "this machine has neither the name nor the address of a cluster node yet");
-	if (*what && cman_boot_can_borrow(conf, node_name, &plan))
+	if (conf && cluster_began_without_us(conf, node_name, &plan))
+		snprintf(what, WHAT_MAX, "the members have no address for this node yet; add it to /etc/hosts on every node");
+	else if (*what && (cman_boot_can_borrow(conf, node_name, &plan) ||
+				  (overdue && cman_boot_plan_without_names(conf, node_name, &plan))))
 		*what = '\0';
 	clu_conf_unref(conf);
 	clu_buf_free(&errs);
 	return *what;
 }
 
-void cman_boot_await_names(const char *node_name)
+bool cman_boot_await_names(const char *node_name)
 {
 	char what[WHAT_MAX], printed[WHAT_MAX] = "";
+	const uint64_t due_ms = cman_now_ms() + PATIENCE_MS;
 
-	while (lacks_something(node_name, what) && (*printed || is_boot())) {
+	while ((*printed || is_boot()) && lacks_something(node_name, cman_now_ms() >= due_ms, what)) {
 		if (strcmp(what, printed) != 0)
 			printf("Waiting with the join: %s\n", what);
 		(void)fflush(stdout);
 		snprintf(printed, sizeof(printed), "%s", what);
 		(void)poll(NULL, 0, PAUSE_MS);
 	}
+	return *printed && cman_now_ms() >= due_ms;
 }

@@ -7,7 +7,12 @@
 
 /* A name in conf has no address, but a member offers its corosync.conf. ret gets a plan without those addresses. */
 bool cman_boot_can_borrow(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret);
-/* During systemd's boot, waits for that, or until all names resolve and one node is this machine. node_name: -n, or NULL. */
-void cman_boot_await_names(const char *node_name);
+/* A name in conf has no address, but this node and most votes have theirs. ret gets a plan in which the rest is unreachable. */
+bool cman_boot_plan_without_names(const struct clu_conf *conf, const char *node_name, struct cman_plan *ret);
+/*
+ * During systemd's boot, waits until all names resolve and one node is this machine, or until it can borrow.
+ * After a minute a plan without some names ends the wait too. Returns whether that minute is over. node_name: -n, or NULL.
+ */
+bool cman_boot_await_names(const char *node_name);
 
 #endif

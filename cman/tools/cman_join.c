@@ -178,7 +178,7 @@ static int plan_bare(const struct cman_join_opts *o, struct cman_plan *plan, str
 	return cman_bare_write(addr, &o->over, logfile, plan, text, errs, warns) ? -EINVAL : 0;
 }
 
-static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_conf, struct cman_plan *plan,
+static int plan_document(const struct cman_join_opts *o, bool overdue, struct clu_conf **ret_conf, struct cman_plan *plan,
 			 struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs)
 {
 	int r = 0;
@@ -195,6 +195,11 @@ static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_c
 		clu_buf_free(errs);
 		clu_buf_free(text); /* take_newer() brings it */
 		return 0;
+	}
+	if (r < 0 && overdue && !cman_over_any(&o->over) && cman_boot_plan_without_names(*ret_conf, o->node_name, plan)) {
+		clu_buf_printf(warns, "%sthe cluster starts as if each node without an address were off\n", clu_buf_text(errs));
+		clu_buf_free(errs);
+		return cman_conf_write(plan, text, errs, warns) ? -EINVAL : 0;
 	}
 	if (r < 0 && !o->check_only)
 		clu_buf_str(errs, "if the running cluster has a corrected cluster.conf, copy it from a member, and restart hawser.target\n");
@@ -318,14 +323,14 @@ int cman_join(const struct cman_join_opts *given)
 	struct clu_conf *conf = NULL;
 	char path[PATH_MAX];
 	int r, rc = 1;
+	bool overdue;
 
 	if (!o->check_only && !o->bare && take_left())
 		return 0;
 	if (!o->check_only && (check_free(&errs) < 0 || (!o->bare && cman_ring_wait_any(link_limit(o), &errs) < 0)))
 		goto out;
-	if (o->wait_link && !o->check_only && !o->bare)
-		cman_boot_await_names(o->node_name);
-	r = o->bare ? plan_bare(o, &plan, &text, &warns, &errs) : plan_document(o, &conf, &plan, &text, &warns, &errs);
+	overdue = o->wait_link && !o->check_only && !o->bare && cman_boot_await_names(o->node_name);
+	r = o->bare ? plan_bare(o, &plan, &text, &warns, &errs) : plan_document(o, overdue, &conf, &plan, &text, &warns, &errs);
 	cman_doc_print(&warns);
 	if (r < 0)
 		goto out;

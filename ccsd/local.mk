@@ -34,6 +34,7 @@ libccs_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 
 sbin_PROGRAMS += ccsd/ccsd ccs_config_validate ccs_config_dump ccs_test
 ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c \
+	ccsd/daemon/ccsd_unmanaged.h ccsd/daemon/ccsd_unmanaged.c \
 	ccsd/daemon/ccsd_query.h ccsd/daemon/ccsd_query.c ccsd/daemon/ccsd_query_run.c ccsd/daemon/ccsd_key.h ccsd/daemon/ccsd_key.c
 ccsd_ccsd_LDADD = libclukey.la libccsmodel.la libccstext.la $(JANSSON_LIBS) libccsdcore.la libccsdvalidate.la libclushell.la
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \

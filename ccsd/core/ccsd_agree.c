@@ -185,6 +185,7 @@ static void on_status(struct ccsd_core *c, unsigned from, const Hawser__CcsdMess
 	s->rec_version = m->rec_version;
 	s->rec_digest = m->rec_digest;
 	s->unsent_digest = m->unsent_digest;
+	s->unmanaged = m->unmanaged;
 	snprintf(s->trouble, sizeof(s->trouble), "%s", m->trouble);
 	if (m->rec_ballot > c->g.ballot_max)
 		c->g.ballot_max = m->rec_ballot;

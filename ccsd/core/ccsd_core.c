@@ -201,6 +201,12 @@ static void on_timer(struct ccsd_core *c, struct clu_out *out)
 	}
 }
 
+static void on_unmanaged(struct ccsd_core *c, bool unmanaged, struct clu_out *out)
+{
+	c->unmanaged = unmanaged;
+	ccsd_say_status(c, out);
+}
+
 static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out)
 {
 	struct ccsd_core *c = core;
@@ -257,6 +263,8 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 			ccsd_on_query_end(c, &ev->u.device, out);
 		else if (ev->u.device.what == CCSD_DEVICE_WRITTEN)
 			ccsd_on_written(c, ev->u.device.data, ev->u.device.len);
+		else if (ev->u.device.what == CCSD_DEVICE_UNMANAGED)
+			on_unmanaged(c, ev->u.device.id != 0, out);
 		else
 			ccsd_on_edit(c, ev->u.device.data, ev->u.device.len, out);
 		break;

@@ -64,7 +64,8 @@
 enum ccsd_device {
 	CCSD_DEVICE_EDIT,	/* event: the content of cluster.conf after someone wrote it (ccsd_edit.c) */
 	CCSD_DEVICE_QUERY,	/* action: a CcsdQuery; event: its result, with a CcsdAnswer if one was made. id: the client */
-	CCSD_DEVICE_WRITTEN	/* event: as EDIT, but at once after each write */
+	CCSD_DEVICE_WRITTEN,	/* event: as EDIT, but at once after each write */
+	CCSD_DEVICE_UNMANAGED	/* event: id is 1 while services may be active here without an rgmanager, else 0 */
 };
 
 /* What is to say about one document. */

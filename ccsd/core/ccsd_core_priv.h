@@ -22,6 +22,7 @@ struct ccsd_status {
 	uint64_t file_version, file_digest;
 	uint64_t rec_ballot, rec_version, rec_digest;
 	uint64_t unsent_digest;
+	bool unmanaged;
 	char trouble[CCSD_TROUBLE_MAX];	/* what could not be written there, and why; "" since the last write that went well */
 };
 
@@ -107,6 +108,7 @@ struct ccsd_core {
 	bool status_due;	/* a status is owed as soon as the store in flight has ended */
 	struct ccsd_status said;
 	uint64_t said_round;
+	bool unmanaged;	/* CCSD_DEVICE_UNMANAGED */
 	struct clu_agreement notified;	/* what the subscribers know */
 
 	/* quorum notice */

@@ -50,6 +50,8 @@ static void get(struct ccsd_core *c, const struct clu_request *r, const Hawser__
 	a.quorate = c->quorate;
 	a.pending = c->notified.pending;
 	a.newest = c->notified.newest;
+	a.unmanaged = c->notified.unmanaged;
+	a.n_unmanaged = c->notified.n_unmanaged;
 	clu_out_reply_pb(out, r->client, err, &a.base);
 	clu_buf_free(&hidden);
 }

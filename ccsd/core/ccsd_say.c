@@ -39,7 +39,7 @@ static void send(const Hawser__CcsdMessage *m, struct clu_out *out)
 void ccsd_say_status(struct ccsd_core *c, struct clu_out *out)
 {
 	Hawser__CcsdMessage m = HAWSER__CCSD_MESSAGE__INIT;
-	struct ccsd_status s = { .have = true };
+	struct ccsd_status s = { .have = true, .unmanaged = c->unmanaged };
 
 	if (!c->member || c->leaving)
 		return;
@@ -57,7 +57,7 @@ void ccsd_say_status(struct ccsd_core *c, struct clu_out *out)
 	s.rec_digest = ccsd_doc_digest(c->rec);
 	s.unsent_digest = ccsd_unsent_digest(c);
 	memcpy(s.trouble, c->trouble, sizeof(s.trouble));
-	if (c->said_round == c->g.round && c->said.have && c->said.quorum == s.quorum &&
+	if (c->said_round == c->g.round && c->said.have && c->said.quorum == s.quorum && c->said.unmanaged == s.unmanaged &&
 	    c->said.file_version == s.file_version && c->said.file_digest == s.file_digest &&
 	    c->said.rec_ballot == s.rec_ballot && c->said.unsent_digest == s.unsent_digest && !strcmp(c->said.trouble, s.trouble))
 		return;
@@ -72,6 +72,7 @@ void ccsd_say_status(struct ccsd_core *c, struct clu_out *out)
 	m.rec_version = s.rec_version;
 	m.rec_digest = s.rec_digest;
 	m.unsent_digest = s.unsent_digest;
+	m.unmanaged = s.unmanaged;
 	m.trouble = s.trouble;
 	send(&m, out);
 }
@@ -126,6 +127,19 @@ void ccsd_send_nack(struct ccsd_core *c, const char *why, const struct clu_buf *
 	send(&m, out);
 }
 
+/* A node's last word holds until its next one, even if its ccsd has ended. */
+static bool is_unmanaged(const struct ccsd_core *c, uint32_t nodeid)
+{
+	int member = ccsd_member_index(c, nodeid);
+
+	if (member >= 0 && c->g.st[member].have)
+		return c->g.st[member].unmanaged;
+	for (unsigned i = 0; i < c->notified.n_unmanaged; i++)
+		if (c->notified.unmanaged[i] == nodeid)
+			return true;
+	return false;
+}
+
 struct clu_agreement ccsd_agreement(const struct ccsd_core *c)
 {
 	struct clu_agreement a = { .pending = c->g.line == CCSD_LINE_NONE };
@@ -139,6 +153,9 @@ struct clu_agreement ccsd_agreement(const struct ccsd_core *c)
 		if (s->rec_version > a.newest)
 			a.newest = s->rec_version;
 	}
+	for (unsigned i = 0; i < c->n_q_nodes; i++)
+		if (is_unmanaged(c, c->q_nodes[i]))
+			a.unmanaged[a.n_unmanaged++] = c->q_nodes[i];
 	return a;
 }
 
@@ -147,7 +164,8 @@ void ccsd_notify(struct ccsd_core *c, const struct ccsd_doc *doc, struct clu_out
 	Hawser__CcsdNews news = HAWSER__CCSD_NEWS__INIT;
 	struct clu_agreement a = ccsd_agreement(c);
 
-	if (!doc && a.pending == c->notified.pending && a.newest == c->notified.newest)
+	if (!doc && a.pending == c->notified.pending && a.newest == c->notified.newest &&
+	    !memcmp(a.unmanaged, c->notified.unmanaged, sizeof(a.unmanaged)))
 		return;
 	c->notified = a;
 	news.version = ccsd_doc_version(c->in_force);
@@ -155,6 +173,8 @@ void ccsd_notify(struct ccsd_core *c, const struct ccsd_doc *doc, struct clu_out
 		news.document = (ProtobufCBinaryData){ doc->len, (uint8_t *)doc->data };
 	news.pending = a.pending;
 	news.newest = a.newest;
+	news.unmanaged = a.unmanaged;
+	news.n_unmanaged = a.n_unmanaged;
 	clu_out_notify_pb(out, &news.base);
 }
 

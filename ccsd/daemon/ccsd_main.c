@@ -11,6 +11,7 @@
 #include "ccsd_query.h"
 #include "ccsd_validate.h"
 #include "ccsd_vet.h"
+#include "ccsd_unmanaged.h"
 #include "ccsd_watch.h"
 #include "clu_log.h"
 #include "clu_path.h"
@@ -26,6 +27,7 @@ struct ccsd {
 	struct ccsd_schema *schema;
 	struct ccsd_core *core;
 	struct ccsd_watch *watch;
+	struct ccsd_unmanaged unmanaged;
 	struct ccsd_queries *queries;
 	struct clu_buf why;
 };
@@ -201,6 +203,8 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 	d->watch = d->queries ? ccsd_watch_open(s, loop) : NULL;
 	if (!d->watch)
 		ccsd_queries_free(d->queries);
+	else
+		ccsd_unmanaged_open(&d->unmanaged, s, loop);
 	return d->watch ? d : NULL;
 }
 
@@ -213,6 +217,7 @@ static void device_close(void *device)
 {
 	struct ccsd *d = device;
 
+	ccsd_unmanaged_close(&d->unmanaged);
 	ccsd_watch_close(d->watch);
 	ccsd_queries_free(d->queries);
 }

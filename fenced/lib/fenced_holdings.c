@@ -30,20 +30,6 @@ static bool may_exist(const char *name)
 	return access(in_run(name, path), F_OK) == 0 || errno != ENOENT;
 }
 
-static uint32_t count_files(const char *folder)
-{
-	char path[PATH_MAX];
-	DIR *dir = opendir(in_run(folder, path));
-	uint32_t n = 0;
-
-	if (!dir)
-		return errno != ENOENT;
-	for (const struct dirent *e; (e = readdir(dir));)
-		n += *e->d_name != '.';
-	closedir(dir);
-	return n;
-}
-
 static bool is_locked(const char *path)
 {
 	struct flock lock = { .l_type = F_WRLCK };
@@ -84,7 +70,7 @@ bool fenced_kernel_has_locks(struct clu_buf *why)
 
 uint32_t fenced_count_services(void)
 {
-	return count_files(CLU_DEFINITIONS_DIR);
+	return clu_path_count_in_run(CLU_DEFINITIONS_DIR);
 }
 
 bool fenced_abandoned(void)
@@ -109,7 +95,7 @@ unsigned fenced_holdings(void *ctx)
 		holdings |= FDOM_HOLDS_SERVICE;
 	if (may_exist("dlmd.spaces"))
 		holdings |= FDOM_HOLDS_LOCKSPACE;
-	if (count_files("gnbd"))
+	if (clu_path_count_in_run("gnbd"))
 		holdings |= FDOM_HOLDS_IMPORT;
 	/* Even without a lock space, this node's dlm_controld would have the nodes fenced that it has lost. */
 	if (fenced_kernel_has_locks(&found) || is_locked(DLM_CONTROLD_LOCK))

@@ -3,6 +3,7 @@
 
 #include "clu_path.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdbool.h>
@@ -145,4 +146,20 @@ int clu_path_mkdirs(const char *dir, int secret)
 	if (stat(path, &st) < 0)
 		return -errno;
 	return S_ISDIR(st.st_mode) ? 0 : -ENOTDIR;
+}
+
+unsigned clu_path_count_in_run(const char *folder)
+{
+	char path[PATH_MAX];
+	unsigned n = 0;
+	DIR *dir;
+
+	snprintf(path, sizeof(path), "%s/%s", clu_path(CLU_PATH_RUN), folder);
+	dir = opendir(path);
+	if (!dir)
+		return errno != ENOENT;
+	for (const struct dirent *e; (e = readdir(dir));)
+		n += *e->d_name != '.';
+	closedir(dir);
+	return n;
 }

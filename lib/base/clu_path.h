@@ -30,6 +30,9 @@ const char *clu_path(enum clu_path which);
  */
 int clu_path_agent(const char *kind, const char *name, const char *prefer, char *ret, unsigned size);
 
+/* How many files a folder below CLU_PATH_RUN has. One that cannot be read counts as one file. */
+unsigned clu_path_count_in_run(const char *folder);
+
 /* Creates a directory and its parents (0755, or 0700 when secret). 0 or negative errno. */
 int clu_path_mkdirs(const char *dir, int secret);
 

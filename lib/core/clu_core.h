@@ -141,10 +141,12 @@ enum clu_peer_kind {
 	CLU_NPEERS
 };
 
-/* What ccsd knows of the other nodes' cluster.conf. A ccsd of an earlier release leaves both 0. */
+/* What ccsd knows of the other nodes. A ccsd of an earlier release leaves 0 what it does not know. */
 struct clu_agreement {
 	bool pending;	/* the members have not agreed since this node got quorum */
 	uint64_t newest;	/* the agreed version; while that is pending, the highest that a member holds */
+	unsigned n_unmanaged;
+	uint32_t unmanaged[CLU_MAX_NODES];	/* the nodes where services may be active without an rgmanager */
 };
 
 struct clu_peer {

@@ -149,10 +149,12 @@ static void got_document(struct clu_shell *s, const ProtobufCBinaryData *doc)
 	(void)clu_shell_config(s, doc->data, doc->len, true);
 }
 
-static void tell_agreement(struct clu_shell_peer *p, bool pending, uint64_t newest)
+static void tell_agreement(struct clu_shell_peer *p, bool pending, uint64_t newest, const uint32_t *unmanaged, size_t n)
 {
-	struct clu_agreement a = { pending, newest };
+	struct clu_agreement a = { .pending = pending, .newest = newest };
 
+	for (size_t i = 0; i < n && i < CLU_MAX_NODES; i++)
+		a.unmanaged[a.n_unmanaged++] = unmanaged[i];
 	tell(p, true, &a, sizeof(a));
 }
 
@@ -166,14 +168,14 @@ static void from_ccsd(struct clu_shell_peer *p, const struct clu_client_said *m)
 			return;
 		}
 		got_document(p->s, &news->document);
-		tell_agreement(p, news->pending, news->newest);
+		tell_agreement(p, news->pending, news->newest, news->unmanaged, news->n_unmanaged);
 		hawser__ccsd_news__free_unpacked(news, NULL);
 	} else if (m->tag == p->first_tag) {
 		Hawser__CcsdAnswer *a = hawser__ccsd_answer__unpack(NULL, m->len, m->data);
 
 		if (!m->error && a) {
 			got_document(p->s, &a->document);
-			tell_agreement(p, a->pending, a->newest);
+			tell_agreement(p, a->pending, a->newest, a->unmanaged, a->n_unmanaged);
 		} else {
 			clu_log(CLU_NOTICE, "ccsd has no configuration in force yet (%s); waiting for its news",
 				a && a->why[0] ? a->why : strerror(-m->error));
@@ -372,7 +374,7 @@ static int greet(struct clu_shell_peer *p)
 
 		q.verb = (char *)"get";
 		q.force = 1;
-		tell_agreement(p, true, 0);
+		tell_agreement(p, true, 0, NULL, 0);
 		return p->client ? post_pb(p, &q.base, &p->first_tag) : 0;
 	} else {
 		Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;

@@ -55,17 +55,18 @@ def test_it_is_not_started_a_second_time(cluster):
     lab_witness.check_never_twice(cluster.lab, "w")
 
 
-def restart_fenced(nodes):
-    for node in nodes:
-        node.kill("fenced", signal.SIGTERM)
-        wait_for(lambda node=node: not node.pids_of("fenced"), "fenced to end")
-    for node in nodes:
-        node.run("fenced", check=True)
-        node.run("fence_tool", "join", "-w", "30", timeout=40, check=True)
+def end_fenced(node):
+    node.kill("fenced", signal.SIGTERM)
+    wait_for(lambda: not node.pids_of("fenced"), "fenced to end")
 
 
-@pytest.mark.parametrize("new_domain", (False, True))
-def test_without_a_note_fenced_knows(cluster, new_domain):
+def start_fenced(node):
+    node.run("fenced", check=True)
+    node.run("fence_tool", "join", "-w", "30", timeout=40, check=True)
+
+
+@pytest.mark.parametrize("domain", ("kept", "new", "new without n1"))
+def test_without_a_note_the_node_itself_tells(cluster, domain):
     n1, n2 = cluster.lab.nodes
     n1.run("clusvcadm", "-r", "w", "-m", "n1", timeout=30)
     cluster.wait_service(W, owner="n1")
@@ -73,10 +74,15 @@ def test_without_a_note_fenced_knows(cluster, new_domain):
     end_rgmanager(n1)
     end_rgmanager(n2)
     n2.run("rm", NOTE, "/var/lib/hawser/rgmanager.ledger", check=True)
-    if new_domain:
-        restart_fenced((n1, n2))
+    if domain != "kept":
+        end_fenced(n1)
+        end_fenced(n2)
+        for node in (n1, n2) if domain == "new" else (n2,):
+            start_fenced(node)
     n2.run("rgmanager", check=True)
     wait_for(lambda: "rgmanager to be started on n1: services run there" in n2.run("clustat").out, "n2 to wait for n1")
+    if domain == "new without n1":
+        start_fenced(n1)
     n1.run("rgmanager", check=True)
     cluster.wait_members()
     n1.run("clusvcadm", "-U", "w", timeout=30)

@@ -42,6 +42,20 @@ static bool tell_wait(struct rg *rg, char told[RG_WHY_MAX], const char *wait)
 	return wait != NULL;
 }
 
+static bool is_outside_domain(const struct rg *rg, uint32_t nodeid)
+{
+	return nodeid != rg->self && rg_rm_has_fencing(rg->cluster.rm, nodeid) && !clu_lost_in_domain(rg->fence, nodeid);
+}
+
+/* fenced knows nothing of such a node, and does not fence it while it is a member. */
+static uint32_t unmanaged_outside_domain(const struct rg *rg)
+{
+	for (const uint32_t *id = rg->agreement.unmanaged; id < rg->agreement.unmanaged + rg->agreement.n_unmanaged; id++)
+		if (is_outside_domain(rg, *id) && !rg_is_member(&rg->cluster, *id))
+			return *id;
+	return 0;
+}
+
 uint32_t rg_unseen_services(const struct rg *rg)
 {
 	if (rg->saw_work || !rg->fence || !rg->cluster.rm)
@@ -60,7 +74,7 @@ uint32_t rg_unseen_services(const struct rg *rg)
 		if (rg->fence->nodes[i]->has_services && id != rg->self && !known && rg_rm_has_fencing(rg->cluster.rm, id))
 			return id;
 	}
-	return 0;
+	return unmanaged_outside_domain(rg);
 }
 
 static bool waits_for_unseen(struct rg *rg)
@@ -71,6 +85,8 @@ static bool waits_for_unseen(struct rg *rg)
 		rg_note_node(rg, CLU_WARNING, "rg.unseen", id, "", "",
 			"services run there that no rgmanager looks after, so none is started; start rgmanager there, or fence that node");
 	rg->told_unseen = id;
+	/* ccsd withdraws its word when rgmanager starts there, which is before the records come. */
+	rg->decisions_ms = id ? 0 : rg->decisions_ms;
 	return id != 0;
 }
 
@@ -144,12 +160,12 @@ static bool waits_for_conf(struct rg *rg)
 	return tell_wait(rg, rg->told_conf_wait, waits ? why : NULL);
 }
 
-/* Another node that has not sent its records; 0: none. Outside of the fence domain, nothing else tells of its frozen services. */
+/* Another node that has not sent its records; 0: none. Outside of the fence domain, ccsd tells of its services only later. */
 static uint32_t node_without_records(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->up.n; i++) {
 		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
-		bool unseen = rg_rm_has_fencing(rg->cluster.rm, rg->up.id[i]) && !clu_lost_in_domain(rg->fence, rg->up.id[i]);
+		bool unseen = is_outside_domain(rg, rg->up.id[i]);
 
 		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told) && (rg->cluster.rm->persistent_states || unseen))
 			return rg->up.id[i];

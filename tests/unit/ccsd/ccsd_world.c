@@ -92,7 +92,7 @@ static void heard_news(struct node *n, const void *data, size_t len)
 
 	assert_non_null(news);
 	n->news += news->document.len != 0;
-	n->agreement = (struct clu_agreement){ news->pending, news->newest };
+	n->agreement = (struct clu_agreement){ .pending = news->pending, .newest = news->newest };
 	hawser__ccsd_news__free_unpacked(news, NULL);
 }
 

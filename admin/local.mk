@@ -26,6 +26,7 @@ libadmin_la_SOURCES += \
 	admin/check/cman_check_install.h admin/check/cman_check_install.c admin/check/cman_check_names.c \
 	admin/check/cman_check_peers.c admin/check/cman_check_ports.c admin/check/cman_check_setup.c \
 	admin/check/cman_check_selinux.h admin/check/cman_check_selinux.c \
+	admin/check/cman_check_servers.h admin/check/cman_check_servers.c \
 	admin/check/cman_check_upgrade.c admin/check/cman_nft_walk.h admin/check/cman_nft_walk.c agents/resource/boot_units.c \
 	agents/resource/mount_hidden.c agents/resource/mount_programs.c
 libadmin_la_SOURCES += \

@@ -15,10 +15,9 @@
 #include "clu_store.h"
 #include "cman_change.h"
 #include "cman_check.h"
+#include "cman_check_servers.h"
 #include "cman_doc.h"
 #include "cman_votes.h"
-#include "mount_hidden.h"
-#include "mount_table.h"
 
 #define MAX_NAMED 8u /* resources in one finding */
 
@@ -261,50 +260,11 @@ static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdi
 	}
 }
 
-/* A process that keeps data in a service's mount point, on the disk or without it. 0: none; or a negative errno. */
-static int find_server(const struct boot_units *units, bool mounted, char folder[PATH_MAX])
-{
-	struct mount_table mounts = { 0 };
-	int r = mount_table_read("/proc/self/mountinfo", &mounts);
-
-	for (size_t i = 0; r == 0 && i < units->n; i++)
-		if (*units->list[i].guard && realpath(units->list[i].guard, folder) &&
-			(mount_table_top(&mounts, folder) != NULL) == mounted)
-			r = mount_hidden_writer(folder);
-	mount_table_free(&mounts);
-	return r;
-}
-
-/*
- * An earlier release mounts the disk over a stray server's data, and gives that server the service's address. The owner of the
- * service cannot see such a server, and its drain is the move that meets it.
- */
-static void check_stray_servers(const struct boot_units *units, struct cman_findings *ret)
-{
-	static const char remedy[] =
-		"before any node is drained, stop and disable that server on each node that does not run the service";
-	char folder[PATH_MAX];
-	int stray = find_server(units, false, folder), r = stray ? stray : find_server(units, true, folder);
-
-	if (r < 0)
-		cman_check_add(ret, "servers", CMAN_UNSURE, NULL, "the mount points of the services were not examined: %s", strerror(-r));
-	else if (stray)
-		cman_check_add(ret, "servers", CMAN_FAULT, remedy,
-			"process %d keeps data in %s, where a service mounts its disk. On a node with an earlier release, such a "
-			"server fails the service's start, and takes the clients' writes meanwhile.",
-			r, folder);
-	else if (r)
-		cman_check_add(ret, "servers", CMAN_DOUBT, remedy,
-			"process %d serves the data on the disk in %s. The other nodes cannot be examined from here. If the same "
-			"server runs on one that has an earlier release, it takes the clients' writes when the service moves there.",
-			r, folder);
-}
-
 /*
  * hawser-generator guards only the nodes that have this release. The others cannot be examined from here, but the nodes of a
  * cluster are set up alike. A unit with RequiresMountsFor=, such as Debian's PostgreSQL, mounts a disk in spite of noauto.
  */
-static void check_boot(struct cman_findings *ret)
+static void check_boot(const struct cman_plan *plan, struct cman_findings *ret)
 {
 	struct boot_units units;
 	int r = boot_units_read(&units);
@@ -317,7 +277,7 @@ static void check_boot(struct cman_findings *ret)
 			"/etc/fstab has a service's disk for %s. A node that boots with an earlier release mounts it for any enabled "
 			"unit that needs it, even with noauto and while another node uses it.",
 			units.in_fstab);
-	check_stray_servers(&units, ret);
+	cman_check_servers(plan, &units, ret);
 	free(units.list);
 }
 
@@ -406,7 +366,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_agents(conf, &found);
 		check_behaviour(conf, of_changes, &found);
 		if (pending)
-			check_boot(&found);
+			check_boot(&plan, &found);
 		if (r == 0) {
 			check_corosync(info, conf, &found);
 			check_quorum(info, &found);

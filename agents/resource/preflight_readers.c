@@ -88,34 +88,6 @@ static bool load_programs(void)
 
 /* ---- services that cluster.conf relates ---- */
 
-/* Lists p, and all that its with= and depend= lead to. */
-static void put_bases(const struct rg_policy *p, struct clu_buf *ret)
-{
-	if (!p || ret->error || (ret->len && clu_preflight_share_name(ret->data, p->service)))
-		return;
-	clu_buf_printf(ret, "%s%s", ret->len ? "," : "", p->service);
-	for (const struct rg_ref *ref = p->with.first; ref; ref = ref->next)
-		put_bases(rg_rm_related(rm, ref->name), ret);
-	for (const struct rg_ref *ref = p->depend.first; ref; ref = ref->next)
-		put_bases(rg_rm_related(rm, ref->name), ret);
-}
-
-/* They are meant to meet on a node, or one of them stops before the other starts there. */
-static bool allows_for(const struct rg_policy *p, const struct rg_policy *other)
-{
-	struct clu_buf bases = CLU_BUF_INIT, leaders = CLU_BUF_INIT;
-	bool allows = p->instances || p->local_instances || p->exclusive;
-
-	for (const struct rg_ref *ref = p->apart.soft ? NULL : p->apart.first; ref; ref = ref->next)
-		allows |= rg_rm_related(rm, ref->name) == other;
-	put_bases(p, &bases);
-	rg_put_leaders(rm, other, &leaders);
-	allows |= clu_preflight_share_name(clu_buf_text(&bases), clu_buf_text(&leaders));
-	clu_buf_free(&bases);
-	clu_buf_free(&leaders);
-	return allows;
-}
-
 static bool is_named(void *wanted, const char *name)
 {
 	return !strcmp(wanted, name);
@@ -141,7 +113,7 @@ static bool is_unrelated(const struct program *p, struct search *s)
 	for (const struct rg_policy *o = rm->policies; o < rm->policies + rm->n_policies; o++) {
 		if (!rg_each_element(o, mount_is_on, (void *)s->name))
 			continue;
-		if (allows_for(o, p->service) || allows_for(p->service, o) || rg_each_element(o, has_cgroup, (void *)p->cgroup))
+		if (rg_may_share_disk(rm, o, p->service) || rg_each_element(o, has_cgroup, (void *)p->cgroup))
 			return false;
 		if (p->service->has_storage && rg_each_element(o, is_of_family, (void *)p->family))
 			s->by_settings = false;

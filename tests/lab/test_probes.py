@@ -167,12 +167,15 @@ def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
     n1, n2 = cluster.lab.nodes
     assert put(n1, DISK).code == 0
     for node in n1, n2:
-        sh(node, "systemd-run -u writer -p StandardOutput=append:/var/my-data/rows sleep 900")
+        sh(node, "systemd-run -u writer -p StandardOutput=append:/var/my-data/rows /bin/python3 -m http.server 5432")
+        wait_for(lambda node=node: ":5432" in sh(node, "ss -ltn"), "the server")
         sh(node, "cp $(command -v cmand) /var/newer; mount --bind /var/newer $(command -v cmand)")
     found = "keeps data in /var/my-data"
     wait_for(lambda: found in " ".join(n2.run("cman_tool", "check", "--upgrade").out.split()), "the fault on n2")
     said = " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
-    assert found not in said and "serves the data on the disk in /var/my-data" in said
+    assert found not in said and "listens on its port 5432 on n2 too" in said
+    sh(n2, "systemctl stop writer")
+    assert "No other node answers" in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
 
 
 def test_a_disk_of_a_refused_update_is_not_mounted_beside_its_holder(cluster):
@@ -612,3 +615,40 @@ def test_a_mount_without_a_device_is_guarded_like_a_disk(cluster):
     assert put(n1, writer).code == 0
     share = '<netfs name="n" host="n2" export="/e" mountpoint="/var/my-data"/>'
     assert "would hide data" in put(n2, share + writer).err
+
+
+@pytest.mark.parametrize("disk", ["a", "z"], ids=["disk-first", "reader-first"])
+def test_a_cold_start_keeps_a_disk_and_a_reader_apart(cluster, disk):
+    n1, n2 = cluster.lab.nodes
+    for node in n1, n2:
+        sh(node, "cd /var; mkdir -p log/nginx lib/nginx www/html")
+    n1.write("/var/d.xml", '<service name="%s" domain="routers">%s</service>' % (disk, DISK.replace("my-data", "www")))
+    if disk == "a":
+        sh(n1, "ccs_tool put --wait /var/d.xml && clusvcadm -r a -m n2")
+    assert put(n1, NGINX).code == 0
+    if disk == "z":
+        sh(n1, "ccs_tool put --force --wait /var/d.xml")
+    cluster.wait_service("service:" + disk, owner="n2")
+    for node in n1, n2:
+        wait_for(lambda node=node: node.run("grep", "-q", "has its disk", "/var/lib/hawser/rgmanager.ledger").code == 0,
+                 "the record")
+    for node in n1, n2:
+        node.crash()
+    cluster.start(timeout=150)
+    assert {cluster.wait_service("service:" + name).owner for name in ("s", disk)} == {"n1", "n2"}
+
+
+def test_a_reader_that_waits_keeps_its_node_through_an_update(cluster):
+    n1 = cluster.lab.nodes[0]
+    sh(n1, "cd /var; mkdir -p log/nginx lib/nginx www/html; clusvcadm --drain n2")
+    n1.write("/var/base.xml", '<service name="base"/>')
+    n1.write("/var/d.xml", '<service name="d" autostart="0">%s</service>' % DISK.replace("my-data", "www"))
+    sh(n1, "ccs_tool put --wait /var/base.xml && ccs_tool put --wait /var/d.xml")
+    assert put(n1, NGINX, 'depend="service:base"').code == 0
+    sh(n1, "! clusvcadm -e d && clusvcadm -d base")
+    cluster.wait_service("service:s", state="stopped")
+    n1.run("ccs_tool", "set", "--wait", "rm", "health_interval=3", timeout=60)
+    assert "holds files that" in problems(n1) and not is_mounted(n1, "/var/www")
+    put(n1, NGINX, 'depend="service:d"')
+    cluster.wait_service("service:s", owner="n1")
+    assert is_mounted(n1, "/var/www")

@@ -102,3 +102,35 @@ void rg_put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct cl
 		if (rg_rm_policy(rm, ref->name))
 			rg_put_leaders(rm, rg_rm_policy(rm, ref->name), ret);
 }
+
+/* Lists p, and all that its with= and depend= lead to. */
+static void put_bases(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret)
+{
+	if (!p || ret->error || (ret->len && clu_preflight_share_name(ret->data, p->service)))
+		return;
+	clu_buf_printf(ret, "%s%s", ret->len ? "," : "", p->service);
+	for (const struct rg_ref *ref = p->with.first; ref; ref = ref->next)
+		put_bases(rm, rg_rm_related(rm, ref->name), ret);
+	for (const struct rg_ref *ref = p->depend.first; ref; ref = ref->next)
+		put_bases(rm, rg_rm_related(rm, ref->name), ret);
+}
+
+static bool allows_for(const struct rg_rm *rm, const struct rg_policy *p, const struct rg_policy *other)
+{
+	struct clu_buf bases = CLU_BUF_INIT, leaders = CLU_BUF_INIT;
+	bool allows = p->instances || p->local_instances || p->exclusive;
+
+	for (const struct rg_ref *ref = p->apart.soft ? NULL : p->apart.first; ref; ref = ref->next)
+		allows |= rg_rm_related(rm, ref->name) == other;
+	put_bases(rm, p, &bases);
+	rg_put_leaders(rm, other, &leaders);
+	allows |= clu_preflight_share_name(clu_buf_text(&bases), clu_buf_text(&leaders));
+	clu_buf_free(&bases);
+	clu_buf_free(&leaders);
+	return allows;
+}
+
+bool rg_may_share_disk(const struct rg_rm *rm, const struct rg_policy *a, const struct rg_policy *b)
+{
+	return allows_for(rm, a, b) || allows_for(rm, b, a);
+}

@@ -147,6 +147,8 @@ int rg_rm_replace(struct rg_rm *rm, struct rg_policy *policies, unsigned n); /* 
 int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x, struct clu_buf *findings);
 /* Lists p and those on whose node with= keeps it, in the empty ret. Two services share their node if their lists share a name. */
 void rg_put_leaders(const struct rg_rm *rm, const struct rg_policy *p, struct clu_buf *ret);
+/* They are meant to meet on a node, or one of them stops before the other starts there. */
+bool rg_may_share_disk(const struct rg_rm *rm, const struct rg_policy *a, const struct rg_policy *b);
 
 /* rg_roles.c */
 const char *rg_mode_name(enum rg_mode mode);

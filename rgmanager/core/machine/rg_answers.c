@@ -124,7 +124,6 @@ void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
 		s->gains |= gains;
 		s->keeps_node = false;
 		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
-		rg_obstacles_drop(s, 0, RG_FILES_COVERED);
 		if (p && (s->planned || s->state == RG_STOPPED || gains))
 			rg_plan_answers(rg, s);
 	}
@@ -144,7 +143,7 @@ void rg_answers_void(struct rg *rg, struct rg_node *n, bool all)
 		bool may_have_ended = active && !active->outlasts_stop && !n->lost && (s->planned || s->owner == n->nodeid);
 
 		for (enum rg_obstacle_kind kind = 0; s->n_obstacles && kind < RG_NOBSTACLES; kind++)
-			if (kind != RG_ACTIVE_THERE || all || may_have_ended)
+			if (kind != RG_FILES_COVERED && (kind != RG_ACTIVE_THERE || all || may_have_ended))
 				rg_obstacles_drop(s, n->nodeid, kind);
 	}
 }
@@ -177,7 +176,8 @@ int rg_obstacles_save(const struct rg_cluster *c, size_t file_room, struct clu_b
 		for (unsigned k = 0; k < (*s)->n_obstacles && !rg_svc_is_over(*s); k++) {
 			const struct rg_obstacle *o = &(*s)->obstacles[k];
 
-			if (!file_room || (o->kind == RG_ACTIVE_THERE && rg_bar_left_by(*s, rg_node_find(c, o->nodeid))))
+			if (!file_room || o->kind == RG_FILES_COVERED ||
+				(o->kind == RG_ACTIVE_THERE && rg_bar_left_by(*s, rg_node_find(c, o->nodeid))))
 				rg_obstacle_pack(*s, o, ret);
 		}
 	}
@@ -198,11 +198,13 @@ static void restore(struct rg *rg, struct rg_svc *s, const struct rg_obstacle *o
 {
 	struct rg_node *n = clu_conf_node_name(rg->cluster.rm->conf, o->nodeid) ? rg_node_get(rg, o->nodeid) : NULL;
 
-	if (!n || (s ? s->gone || s->owner || s->last_owner : rg->cluster.go))
+	if (s ? s->gone || s->owner || s->last_owner : rg->cluster.go)
 		return;
-	if (s && o->kind == RG_DATA_IN_USE && rg_has(&rg->cluster, RG_F_ANSWERS))
+	if (s && o->kind == RG_FILES_COVERED && rg_has(&rg->cluster, RG_F_ANSWERS) && !rg_reads_disk_of(s, o->services))
+		rg->error = rg_obstacle_set(s, o) ?: rg->error;
+	else if (n && s && o->kind == RG_DATA_IN_USE && rg_has(&rg->cluster, RG_F_ANSWERS))
 		s->hides_data = o->nodeid;
-	else if (o->kind == RG_ACTIVE_THERE && !n->present)
+	else if (n && o->kind == RG_ACTIVE_THERE && !n->present)
 		follow_resource(rg, n, *o);
 }
 

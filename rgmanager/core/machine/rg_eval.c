@@ -541,19 +541,26 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 
 void rg_evaluate(struct rg *rg)
 {
+	bool readers;
+
 	if (!rg->cluster.rm)
 		return;
 	rg_definitions_advance(rg);
 	rg_maintenance_advance(rg);
 	rg_elections_review(rg);
-	rg_readers_review(rg);
+	readers = rg_readers_review(rg);
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
 	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 			if (rg->cluster.svcs[i]->policy && rg->cluster.svcs[i]->policy->exclusive == rank)
 				evaluate_one(rg, rg->cluster.svcs[i]);
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		uint32_t owner = rg->cluster.svcs[i]->owner;
+
 		evaluate_one(rg, rg->cluster.svcs[i]);
+		if (readers && rg->cluster.svcs[i]->owner != owner)
+			readers = rg_readers_review(rg);
+	}
 	/* One that stands before the service it depends on was looked at too early. Each stops once, so this ends. */
 	for (bool any = true; any;) {
 		any = false;

@@ -16,7 +16,7 @@ void rg_hand_back(struct rg *rg, struct rg_svc *s); /* the same, after a time in
 bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s); /* false: a round is open, and its end brings an evaluation */
 void rg_answers_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 void rg_bars_renew(struct rg *rg); /* after that: those of nodes that have left go to the services that have the resource now */
-void rg_readers_review(struct rg *rg); /* rg_readers.c */
+bool rg_readers_review(struct rg *rg); /* rg_readers.c; true: each placement needs another review */
 void rg_set_hides_data(struct rg_cluster *c, struct rg_svc *s, uint32_t nodeid);
 void rg_answers_void(struct rg *rg, struct rg_node *n, bool all); /* all: also what it has found active */
 void rg_answers_waive(const struct rg_cluster *c, struct rg_svc *s); /* those of nodes that have left in order */

@@ -135,18 +135,17 @@ static void report_further_active(const struct rg *rg, const struct rg_svc *s, c
 			      s->obstacles[i].resource != first;
 }
 
-/* The check may have found no process of it. After an update a stopped one may need this disk, and counts no longer. */
-static bool has_pausing_reader(const struct rg *rg, const struct rg_obstacle *o, const struct rg_requirements *all)
+/* The check may have found no process of it. */
+static bool has_pausing_reader(const struct rg *rg, const struct rg_svc *disk, const struct rg_obstacle *o,
+	const struct rg_requirements *all)
 {
-	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
-
 	for (const struct rg_requirement *q = all->list; *o->services && q < all->list + all->n; q++) {
 		const struct rg_svc *s = clu_preflight_share_name(o->services, q->svc) ? rg_svc_find(&rg->cluster, q->svc) : NULL;
 
 		if (!s || (s->owner ?: s->last_owner) != rg->self)
 			continue;
 		if (s->owner ? s->flags & RG_FLAG_FROZEN || s->state != RG_STARTED || s->txn != q->txn
-			     : rg_is_wanted(s) && me->checked)
+			     : rg_is_wanted(s) && rg_reads_disk_of(s, disk->name))
 			return true;
 	}
 	return false;
@@ -172,7 +171,7 @@ static void report_service(const struct rg *rg, const struct rg_svc *s, const st
 		const struct rg_obstacle *now = *found[kind].why ? &found[kind] : NULL;
 
 		if ((changes && kind != RG_ACTIVE_THERE && kind != RG_SHARED_ADDRESS) ||
-			(known && has_pausing_reader(rg, known, all)))
+			(known && has_pausing_reader(rg, s, known, all)))
 			now = known;
 		if (now && (kind == RG_CANNOT_START || kind == RG_COVERS_FILES) && ++r->hindrances > MAX_HINDRANCES)
 			now = NULL;

@@ -20,6 +20,14 @@ struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum
 	return NULL;
 }
 
+bool rg_reads_disk_of(const struct rg_svc *s, const char *service)
+{
+	for (unsigned i = 0; i < s->n_obstacles; i++)
+		if (s->obstacles[i].kind == RG_FILES_COVERED && !strcmp(s->obstacles[i].services, service))
+			return true;
+	return false;
+}
+
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b)
 {
 	return a == b || (a && b && rg_obstacle_weight(a) == rg_obstacle_weight(b) && a->resource == b->resource &&

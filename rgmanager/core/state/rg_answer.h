@@ -33,7 +33,7 @@ struct rg_obstacle {
 	enum rg_obstacle_kind kind;
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
-	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none. RG_FILES_COVERED: of `services` */
+	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none. RG_FILES_COVERED: of the mount points */
 	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active */
 	char why[RG_WHY_MAX];
 	char services[CLU_PREFLIGHT_DETAIL_MAX]; /* RG_COVERS_FILES: the readers; RG_FILES_COVERED: the one with the disk */
@@ -41,6 +41,7 @@ struct rg_obstacle {
 
 uint32_t rg_identity_hash(const char *identity);
 struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* the first, or NULL */
+bool rg_reads_disk_of(const struct rg_svc *s, const char *service); /* s has an RG_FILES_COVERED for it */
 bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b); /* each may be NULL */
 int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o); /* 0 or -ENOMEM */
 void rg_obstacles_drop(struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* nodeid 0: on all nodes */

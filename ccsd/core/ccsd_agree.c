@@ -171,6 +171,18 @@ static void evaluate(struct ccsd_core *c, struct clu_out *out)
 
 /* ---- events ---- */
 
+static void set_unmanaged(struct ccsd_group *g, uint32_t nodeid, bool unmanaged)
+{
+	unsigned i = 0;
+
+	while (i < g->n_unmanaged && g->unmanaged[i] != nodeid)
+		i++;
+	if (i < g->n_unmanaged && !unmanaged)
+		g->unmanaged[i] = g->unmanaged[--g->n_unmanaged];
+	else if (i == g->n_unmanaged && unmanaged && i < CLU_MAX_NODES)
+		g->unmanaged[g->n_unmanaged++] = nodeid;
+}
+
 static void on_status(struct ccsd_core *c, unsigned from, const Hawser__CcsdMessage *m, struct clu_out *out)
 {
 	struct ccsd_status *s = &c->g.st[from];
@@ -185,7 +197,7 @@ static void on_status(struct ccsd_core *c, unsigned from, const Hawser__CcsdMess
 	s->rec_version = m->rec_version;
 	s->rec_digest = m->rec_digest;
 	s->unsent_digest = m->unsent_digest;
-	s->unmanaged = m->unmanaged;
+	set_unmanaged(&c->g, c->members[from], m->unmanaged);
 	snprintf(s->trouble, sizeof(s->trouble), "%s", m->trouble);
 	if (m->rec_ballot > c->g.ballot_max)
 		c->g.ballot_max = m->rec_ballot;

@@ -50,6 +50,8 @@ struct ccsd_group {
 	uint64_t round;
 	bool established;
 	enum ccsd_line line;
+	unsigned n_unmanaged;
+	uint32_t unmanaged[CLU_MAX_NODES];	/* by the last STATUS of each node, also of one that has left */
 	uint64_t ballot_max;
 	uint64_t doc_ballot;
 	struct ccsd_doc *doc;	/* what is agreed; has a meaning while line is not NONE */

@@ -127,19 +127,6 @@ void ccsd_send_nack(struct ccsd_core *c, const char *why, const struct clu_buf *
 	send(&m, out);
 }
 
-/* A node's last word holds until its next one, even if its ccsd has ended. */
-static bool is_unmanaged(const struct ccsd_core *c, uint32_t nodeid)
-{
-	int member = ccsd_member_index(c, nodeid);
-
-	if (member >= 0 && c->g.st[member].have)
-		return c->g.st[member].unmanaged;
-	for (unsigned i = 0; i < c->notified.n_unmanaged; i++)
-		if (c->notified.unmanaged[i] == nodeid)
-			return true;
-	return false;
-}
-
 struct clu_agreement ccsd_agreement(const struct ccsd_core *c)
 {
 	struct clu_agreement a = { .pending = c->g.line == CCSD_LINE_NONE };
@@ -153,9 +140,8 @@ struct clu_agreement ccsd_agreement(const struct ccsd_core *c)
 		if (s->rec_version > a.newest)
 			a.newest = s->rec_version;
 	}
-	for (unsigned i = 0; i < c->n_q_nodes; i++)
-		if (is_unmanaged(c, c->q_nodes[i]))
-			a.unmanaged[a.n_unmanaged++] = c->q_nodes[i];
+	a.n_unmanaged = c->g.n_unmanaged;
+	memcpy(a.unmanaged, c->g.unmanaged, a.n_unmanaged * sizeof(*a.unmanaged));
 	return a;
 }
 

@@ -41,6 +41,8 @@ int ccsd_on_state(struct ccsd_core *c, const struct clu_message *m, struct clu_o
 		hawser__ccsd_state__free_unpacked(s, NULL);
 		return 0;
 	}
+	for (size_t i = 0; i < s->n_unmanaged && i < CLU_MAX_NODES; i++)
+		g->unmanaged[g->n_unmanaged++] = s->unmanaged[i];
 	g->round = s->round;
 	g->established = s->established;
 	g->line = (enum ccsd_line)s->line;
@@ -80,6 +82,8 @@ int ccsd_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__CcsdOrigin doc_origin, prop_origin;
 	uint8_t *p;
 
+	s.unmanaged = (uint32_t *)g->unmanaged;
+	s.n_unmanaged = g->n_unmanaged;
 	s.round = g->round;
 	s.established = g->established;
 	s.line = (uint32_t)g->line;

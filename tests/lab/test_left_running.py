@@ -65,8 +65,7 @@ def start_fenced(node):
     node.run("fence_tool", "join", "-w", "30", timeout=40, check=True)
 
 
-@pytest.mark.parametrize("domain", ("kept", "new", "new without n1"))
-def test_without_a_note_the_node_itself_tells(cluster, domain):
+def freeze_and_forget(cluster, domain):
     n1, n2 = cluster.lab.nodes
     n1.run("clusvcadm", "-r", "w", "-m", "n1", timeout=30)
     cluster.wait_service(W, owner="n1")
@@ -81,12 +80,29 @@ def test_without_a_note_the_node_itself_tells(cluster, domain):
             start_fenced(node)
     n2.run("rgmanager", check=True)
     wait_for(lambda: "rgmanager to be started on n1: services run there" in n2.run("clustat").out, "n2 to wait for n1")
+
+
+@pytest.mark.parametrize("domain", ("kept", "new", "new without n1"))
+def test_without_a_note_the_node_itself_tells(cluster, domain):
+    n1 = cluster.lab.nodes[0]
+    freeze_and_forget(cluster, domain)
     if domain == "new without n1":
         start_fenced(n1)
     n1.run("rgmanager", check=True)
     cluster.wait_members()
     n1.run("clusvcadm", "-U", "w", timeout=30)
     cluster.wait_service(W)
+    lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_the_wait_outlasts_the_node_until_its_fencing(cluster):
+    n1, n2 = cluster.lab.nodes
+    freeze_and_forget(cluster, "new without n1")
+    n1.run("cman_tool", "leave", timeout=30, check=True)
+    wait_for(lambda: "fence_node n1" in " ".join(n2.run("clusvcadm", "--why", "w").out.split()), "the advice")
+    n2.run("fence_node", "n1", timeout=60, check=True)
+    cluster.wait_service(W, node=n2)
+    cluster.wait_members(timeout=120)
     lab_witness.check_never_twice(cluster.lab, "w")
 
 

@@ -47,12 +47,16 @@ static bool is_outside_domain(const struct rg *rg, uint32_t nodeid)
 	return nodeid != rg->self && rg_rm_has_fencing(rg->cluster.rm, nodeid) && !clu_lost_in_domain(rg->fence, nodeid);
 }
 
-/* fenced knows nothing of such a node, and does not fence it while it is a member. */
+/* A node with services of which only ccsd knows; 0: none. Nobody fences it when it leaves. */
 static uint32_t unmanaged_outside_domain(const struct rg *rg)
 {
-	for (const uint32_t *id = rg->agreement.unmanaged; id < rg->agreement.unmanaged + rg->agreement.n_unmanaged; id++)
-		if (is_outside_domain(rg, *id) && !rg_is_member(&rg->cluster, *id))
+	for (const uint32_t *id = rg->agreement.unmanaged; id < rg->agreement.unmanaged + rg->agreement.n_unmanaged; id++) {
+		const Hawser__FencedNode *n = clu_lost_find_node(rg->fence, rg_node_name(rg, *id));
+
+		if (is_outside_domain(rg, *id) && !rg_is_member(&rg->cluster, *id) && !(n && n->has_services) &&
+			!clu_lost_is_off(rg->fence, *id))
 			return *id;
+	}
 	return 0;
 }
 

@@ -359,6 +359,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else if (rg_unseen_services(rg)) {
 		clu_buf_printf(wait, "rgmanager to be started on %s: services run there, and this one may be among them",
 			rg_node_name(rg, rg_unseen_services(rg)));
+		clu_buf_str(wait, "; a frozen one then restarts, unless another member has it on record");
 		remedy_of_absence(rg, rg_unseen_services(rg), remedy);
 	} else if (rg->cluster.locked) {
 		clu_buf_str(wait, "the services to be unlocked");

@@ -13,7 +13,8 @@ static void daemon_down(struct problems *p, const char *node, const char *daemon
 	json_t *f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", node, "daemon", daemon), "%s %s on %s", daemon,
 		silent ? "does not answer" : "does not run", node);
 
-	problem_cause(f, silent ? "it hangs, or the machine is overloaded" : "it has ended, or was not started");
+	problem_cause(f, silent ? "it hangs, or the machine is overloaded"
+				: "it has ended, or was not started, or the boot still waits: see systemctl status cman");
 	problem_remedy(f, "read /var/log/cluster/%s.log on %s%s", daemon, node,
 		silent ? "" : ", then systemctl start hawser.target");
 	clu_finding_action(f, silent ? CLU_DO_NOTHING : CLU_DO_JOIN, node);

@@ -72,7 +72,8 @@ static bool judge_corosync(const struct ccs_confirm *how, const struct cman_outc
 	say(how, CCS_CONFIRM_FINDING, "%s%s", texts[o->state], o->why.len ? ":" : "");
 	say(how, CCS_CONFIRM_DETAIL, "%s", clu_buf_text(&o->why));
 	if (o->state == CMAN_OUTCOME_RESTART || o->state == CMAN_OUTCOME_FAILED)
-		say(how, CCS_CONFIRM_DETAIL, "Meanwhile a node that restarts may be unable to join; \"ccs_tool rollback\" undoes the change.");
+		say(how, CCS_CONFIRM_DETAIL, "Meanwhile a node that restarts may be unable to join; \"ccs_tool rollback\" undoes the change, "
+					     "if that is the cause.");
 	return false;
 }
 

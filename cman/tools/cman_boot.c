@@ -12,7 +12,6 @@
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_name.h"
-#include "cman_peer.h"
 
 #define PAUSE_MS 1000 /* a name service announces nothing */
 #define PATIENCE_MS 60000 /* with a name service that boots too */
@@ -95,22 +94,38 @@ bool cman_boot_plan_without_names(const struct clu_conf *conf, const char *node_
 	return lead > 0;
 }
 
-static bool cluster_began_without_us(const struct clu_conf *conf, const char *node_name, struct cman_plan *plan)
+const char *cman_boot_member_without_us(const struct cman_plan *plan, const struct cman_peer *peers)
+{
+	const char *seen = "";
+
+	for (unsigned i = 0; i < plan->n_nodes; i++) {
+		struct clu_buf theirs = CLU_BUF_INIT;
+		char address[CMAN_ADDR_LEN] = "";
+
+		if (!peers[i].answered || (plan->crypto && !peers[i].key_equal) || !strcmp(seen, peers[i].facts.digest))
+			continue;
+		seen = peers[i].facts.digest;
+		if (!cman_peer_fetch(plan, i, &peers[i], &theirs))
+			cman_conf_address(clu_buf_text(&theirs), plan->nodes[plan->own].name, address);
+		clu_buf_free(&theirs);
+		if (!strncmp(address, NOWHERE_4, strlen(NOWHERE_4)) || !strncmp(address, NOWHERE_6, strlen(NOWHERE_6)))
+			return plan->nodes[i].name;
+	}
+	return NULL;
+}
+
+static const char *ask_who_lacks_us(const struct clu_conf *conf, const char *node_name, struct cman_plan *plan)
 {
 	const struct cman_overrides none = CMAN_NO_OVERRIDES;
 	static struct cman_peer peers[CMAN_MAX_NODES];
-	struct clu_buf theirs = CLU_BUF_INIT, of_join = CLU_BUF_INIT;
-	char address[CMAN_ADDR_LEN] = "";
+	struct clu_buf of_join = CLU_BUF_INIT;
 	bool planned = cman_doc_plan_in_part(conf, node_name, plan) ||
 		       cman_doc_plan(conf, node_name, &none, plan, &of_join, &of_join, &of_join) == 0;
-	bool asked = planned && plan->transport == CMAN_KNET && !cman_peer_ask_at_join(plan, peers);
-	int best = asked ? cman_peer_best(plan, peers) : -1;
 
-	if (best >= 0 && !cman_peer_fetch(plan, (unsigned)best, &peers[best], &theirs))
-		cman_conf_address(clu_buf_text(&theirs), plan->nodes[plan->own].name, address);
-	clu_buf_free(&theirs);
 	clu_buf_free(&of_join);
-	return !strncmp(address, NOWHERE_4, strlen(NOWHERE_4)) || !strncmp(address, NOWHERE_6, strlen(NOWHERE_6));
+	if (!planned || plan->transport != CMAN_KNET || cman_peer_ask_at_join(plan, peers) < 0)
+		return NULL;
+	return cman_boot_member_without_us(plan, peers);
 }
 
 /* The join itself reports a document that cannot be read. */
@@ -119,13 +134,15 @@ static bool lacks_something(const char *node_name, bool overdue, char what[WHAT_
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	static struct cman_plan plan;
+	const char *member;
 
 	*what = '\0';
 	if (cman_doc_get(&conf, CMAN_VALIDATE_NONE, &errs) == 0 && !any_is_unresolved(conf, what) && !node_name &&
 		!cman_name_own(conf, NULL, &errs))
 		snprintf(what, WHAT_MAX, "this machine has neither the name nor the address of a cluster node yet");
-	if (conf && cluster_began_without_us(conf, node_name, &plan))
-		snprintf(what, WHAT_MAX, "the members have no address for this node yet; add it to /etc/hosts on every node");
+	member = conf ? ask_who_lacks_us(conf, node_name, &plan) : NULL;
+	if (member)
+		snprintf(what, WHAT_MAX, "%.255s " CMAN_BOOT_LACKS_US, member);
 	else if (*what && (cman_boot_can_borrow(conf, node_name, &plan) ||
 				  (overdue && cman_boot_plan_without_names(conf, node_name, &plan))))
 		*what = '\0';

@@ -242,6 +242,7 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	struct clu_buf theirs = CLU_BUF_INIT;
+	const char *member;
 	char digest[20];
 	int best, r;
 
@@ -250,6 +251,11 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 	r = check_releases(plan, peers, errs);
 	if (r < 0)
 		return r;
+	member = cman_boot_member_without_us(plan, peers);
+	if (member) {
+		clu_buf_printf(errs, "%s " CMAN_BOOT_LACKS_US ", and join again\n", member);
+		return -EADDRNOTAVAIL;
+	}
 	best = cman_peer_best(plan, peers);
 	if (best < 0 || (text->len && (!cman_conf_is_whole(clu_buf_text(text), digest) || !strcmp(digest, peers[best].facts.digest))))
 		return 0;

@@ -8,7 +8,8 @@ from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 
 
-def test_the_others_serve_and_it_joins_when_it_has_one():
+@pytest.mark.parametrize("lacking", ["n1 n2 n3", "n2 n3"])
+def test_the_others_serve_and_it_joins_when_it_has_one(lacking):
     conf = lab_conf.cluster_conf(3, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"), token=5000,
                                  post_join_delay=20)
     cluster = lab_cluster.make(3, conf, scripts=["w"], boot_delay=1, systemd=True)
@@ -17,13 +18,14 @@ def test_the_others_serve_and_it_joins_when_it_has_one():
         cluster.start(timeout=150)
         for node in lab.nodes:
             node.crash()
-            node.write("/etc/hosts", lab.hosts().replace("n3", "typo"))
+            if node.name in lacking:
+                node.write("/etc/hosts", lab.hosts().replace("n3", "typo"))
         for node in lab.nodes:
             node.boot()
         cluster.wait_members(["n1", "n2"], timeout=240)
         cluster.wait_service("service:w", timeout=120)
         assert "Expected votes: 3" in n1.run("cman_tool", "status").out
-        wait_for(lambda: "has no address" in " ".join(n1.run("clustat", "--problems").out.split()), "the problem")
+        wait_for(lambda: "has no address" in " ".join(n2.run("clustat", "--problems").out.split()), "the problem")
         wait_for(n3.is_up, "the boot after its fencing")
         n3.crash()
         n3.write("/etc/hosts", lab.hosts())

@@ -22,7 +22,7 @@
 
 #define SS_S 10
 #define CONNECT_US 300000
-#define MAX_SOCKETS 8u /* of one server */
+#define MAX_SOCKETS 16u /* of the servers of one disk */
 #define REMEDY "before any node is drained, stop and disable that server on each node that does not run the service"
 
 static bool listens(const char *address, const char *port)
@@ -44,44 +44,68 @@ static bool listens(const char *address, const char *port)
 	return connected;
 }
 
-/* Lists the other nodes on which a program has a port of this process. Returns that port, or 0. */
-static int find_twins(const struct cman_plan *plan, int pid, struct clu_buf *nodes)
+struct search {
+	const struct cman_plan *plan;
+	struct clu_buf sockets; /* as ss lists them */
+	unsigned tried;
+	int port;
+	struct clu_buf nodes; /* the other ones on which a program has that port */
+};
+
+static bool has_twin(void *search, pid_t pid, bool writes)
 {
-	const char *const argv[] = { access("/usr/sbin/ss", X_OK) ? "/bin/ss" : "/usr/sbin/ss", "-Hltnp", NULL };
-	struct clu_buf sockets = CLU_BUF_INIT;
-	char *rest = clu_capture(argv, SS_S, &sockets, NULL) ? NULL : sockets.data, owner[32], place[80];
-	const char *port = NULL;
+	struct search *s = search;
+	const char *list = clu_buf_text(&s->sockets);
+	char owner[32], place[80];
 
 	snprintf(owner, sizeof(owner), ",pid=%d,", pid);
-	for (unsigned tried = 0; rest && !nodes->len && tried < MAX_SOCKETS;) {
-		const char *line = strsep(&rest, "\n");
+	for (const char *at = list; writes && !s->nodes.len && s->tried < MAX_SOCKETS && (at = strstr(at, owner)); at++) {
+		const char *line = memrchr(list, '\n', (size_t)(at - list)) ?: list;
+		const char *colon = sscanf(line, "%*s %*s %*s %79s", place) == 1 ? strrchr(place, ':') : NULL;
 
-		port = strstr(line, owner) && sscanf(line, "%*s %*s %*s %79s", place) == 1 ? strrchr(place, ':') : NULL;
-		tried += port != NULL;
-		for (unsigned i = 0; port && i < plan->n_nodes; i++)
-			if (i != plan->own && listens(plan->nodes[i].addr[0], port + 1))
-				clu_buf_printf(nodes, "%s%s", nodes->len ? ", " : "", plan->nodes[i].name);
+		if (!colon || atoi(colon + 1) == s->port)
+			continue;
+		s->port = atoi(colon + 1);
+		s->tried++;
+		for (unsigned i = 0; i < s->plan->n_nodes; i++)
+			if (i != s->plan->own && listens(s->plan->nodes[i].addr[0], colon + 1))
+				clu_buf_printf(&s->nodes, "%s%s", s->nodes.len ? ", " : "", s->plan->nodes[i].name);
 	}
-	clu_buf_free(&sockets);
-	return port && nodes->len ? atoi(port + 1) : 0;
+	return s->nodes.len > 0;
+}
+
+/* Only services that never meet on a node can each have one port on all addresses. */
+static bool keeps_services_apart(const struct clu_conf *conf)
+{
+	char *found = NULL;
+	int r = clu_conf_xpath(conf,
+		"//rm[service[2]][service[@apart or @exclusive != '0'] or */failoverdomain[@restricted != '0'][2]]/../@name",
+		&found);
+
+	free(found);
+	return r == 0;
 }
 
 static void check_standbys(const struct cman_plan *plan, int pid, const char *folder, struct cman_findings *ret)
 {
-	struct clu_buf nodes = CLU_BUF_INIT;
-	int port = find_twins(plan, pid, &nodes);
+	const char *const argv[] = { access("/usr/sbin/ss", X_OK) ? "/bin/ss" : "/usr/sbin/ss", "-Hltnp", NULL };
+	struct search s = { .plan = plan };
+	int server = clu_capture(argv, SS_S, &s.sockets, NULL) ? 0 : mount_hidden_user(folder, has_twin, &s);
+	bool unsure = keeps_services_apart(plan->conf);
 
-	if (port)
-		cman_check_add(ret, "servers", CMAN_FAULT, REMEDY,
+	if (server > 0)
+		cman_check_add(ret, "servers", unsure ? CMAN_DOUBT : CMAN_FAULT,
+			unsure ? "leave it if clustat shows its service there; otherwise, " REMEDY : REMEDY,
 			"process %d serves the data on the disk in %s, and a server listens on its port %d on %s too. With an "
 			"earlier release, that one takes the clients' writes when the service moves there.",
-			pid, folder, port, clu_buf_text(&nodes));
+			server, folder, s.port, clu_buf_text(&s.nodes));
 	else
 		cman_check_add(ret, "servers", CMAN_DOUBT, REMEDY,
-			"process %d serves the data on the disk in %s. No other node answers on a port of it. If the same server runs "
-			"unseen on one that has an earlier release, the service cannot move there safely.",
-			pid, folder);
-	clu_buf_free(&nodes);
+			"process %d serves the data on the disk in %s. %s. If the same server runs unseen on a node that has an "
+			"earlier release, the service cannot move there safely.",
+			pid, folder, s.tried ? "No other node answers on a port of it" : "No port of it was found");
+	clu_buf_free(&s.sockets);
+	clu_buf_free(&s.nodes);
 }
 
 /* 0 or a negative errno. */

@@ -167,13 +167,17 @@ def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
     n1, n2 = cluster.lab.nodes
     assert put(n1, DISK).code == 0
     for node in n1, n2:
+        sh(node, "systemd-run -p StandardOutput=append:/var/my-data/log sleep 900")
         sh(node, "systemd-run -u writer -p StandardOutput=append:/var/my-data/rows /bin/python3 -m http.server 5432")
         wait_for(lambda node=node: ":5432" in sh(node, "ss -ltn"), "the server")
         sh(node, "cp $(command -v cmand) /var/newer; mount --bind /var/newer $(command -v cmand)")
     found = "keeps data in /var/my-data"
     wait_for(lambda: found in " ".join(n2.run("cman_tool", "check", "--upgrade").out.split()), "the fault on n2")
     said = " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
-    assert found not in said and "listens on its port 5432 on n2 too" in said
+    assert found not in said and "listens on its port 5432 on n2 too" in said and "leave it if" not in said
+    n1.write("/var/t.xml", '<service name="t" apart="s"/>')
+    sh(n1, "ccs_tool put --wait /var/t.xml")
+    assert "leave it if clustat" in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
     sh(n2, "systemctl stop writer")
     assert "No other node answers" in " ".join(n1.run("cman_tool", "check", "--upgrade").out.split())
 

@@ -134,10 +134,13 @@ def bystander(node):
 
 @pytest.mark.parametrize("kind", cases(["tomcat"], []))
 def test_the_package_of_rhel_has_no_catalina_sh(node, templates, kind):
-    a = make_server(node, templates, kind, "a", NAMES["a"], "/var/a")
+    make_server(node, templates, kind, "a", NAMES["a"], "/var/a")
+    a = Resource(node, kind, NAMES["a"], dict(config_file="/var/a/conf"), IPS["a"])
+    sh(node, "mv /var/tomcat-a /var/rhel; install -d -g tomcat /var/lib/rhel/webapps; ln -s /var/lib/rhel/* /var/rhel")
     sh(node, "mkdir -p /var/rhel/bin; ln -s /usr/share/tomcat10/lib /var/rhel; "
        "ln -s /usr/share/tomcat10/bin/*.jar /var/rhel/bin; echo CATALINA_HOME=/var/rhel >>/var/a/conf")
     a.do("start")
+    assert sh(node, "ps -o user= -C java") == "tomcat"
     assert [who_answers(node, kind, ip) for ip in IPS.values()] == ["a", ""]
     a.do("monitor")
     a.stop_twice()

@@ -53,16 +53,20 @@ def test_check_notices_labels_and_denials(host):
 @pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1 (builds a policy)")
 def test_labels_override_those_of_the_old_suite(host):
     def types():
-        return host.sh("matchpathcon -n -m file /usr/sbin/{fenced,dlmd} /run/hawser/x | cut -d: -f3").out.split()
+        return host.sh("matchpathcon -n -m file /usr/sbin/{fenced,dlmd} /run/hawser{,-resources}/x "
+                       "| cut -d: -f3").out.split()
 
     host.sh("apt-get update && apt-get -y install --no-install-recommends selinux-policy-default "
-            "policycoreutils-python-utils", 900, online=True)
+            "policycoreutils-python-utils setools", 900, online=True)
     host.sh("echo '%s' >/root/rhel.cil && semodule -i /root/rhel.cil" % (TYPES_OF_RHEL + OLD_LABEL), 900)
     host.sh("sed -i 's|%s/sbin|/usr/sbin|' %s/hawser-selinux" % (STAGE, SELINUX))
     before = types()
     assert before[0] == "fenced_exec_t"
     for _ in "installation", "upgrade":
         host.sh(SELINUX + "/hawser-selinux install", 900)
-        assert types() == ["cluster_exec_t", "cluster_exec_t", "cluster_var_run_t"]
+        assert types() == ["cluster_exec_t", "cluster_exec_t", "cluster_var_run_t", "hawser_resource_run_t"]
+    for server, kind in ("smbd_t", "hawser_resource_run_t"), ("postgresql_t", "cluster_tmpfs_t"):
+        assert kind in host.sh("sesearch -A -s %s -t %s -c file -p write /etc/selinux/default/policy/policy.*"
+                               % (server, kind)).out
     host.sh(SELINUX + "/hawser-selinux remove", 900)
     assert types() == before

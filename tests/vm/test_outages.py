@@ -25,6 +25,7 @@ until [ -e /run/enough ]; do
     sleep 1
 done
 """
+STATE = "ps -eo stat,wchan:20,args; ss -tn; dmesg; for verb in ls status dump; do /usr/sbin/dlm_tool $verb; done"
 
 
 @pytest.fixture(name="guests")
@@ -65,7 +66,13 @@ class Writers:
                     self.begin(node.start())
                     goals[node] = len(self.records(node)) + 5
             return all(len(self.records(node)) >= goal for node, goal in goals.items())
-        self.site.wait(reached, "all nodes to write")
+        try:
+            self.site.wait(reached, "all nodes to write")
+        except AssertionError:
+            for node in filter(lambda node: node.is_on(), goals):
+                (self.site.folder / (node.name + ".state")).write_text(
+                    "%s\n%s" % (node.result(self.jobs[node], 1), node.sh(STATE, check=False).out))
+            raise
 
 
 def test_gfs2_loses_no_record_in_five_outages_of_the_switch(guests, tmp_path):

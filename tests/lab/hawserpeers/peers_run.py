@@ -49,6 +49,7 @@ class Run:
         self.begin = time.time()
         self.crashed: list[Any] = []
         self.steps: list[str] = []
+        self.lost_files = 0  # of the administrator's own writes
 
     def wait_served(self, *remedies: Step) -> None:
         """Waits for an answer to a new request. REMEDIES come before those of the site."""
@@ -121,5 +122,6 @@ def measure(site: Site, play: Callable[[Run], None], harmless: bool, echo: Calla
         end, seen = time.time(), answers()
     lost = {answer.write for answer in seen} - site.stored(active) if active and site.stores_data else ()
     servers = {answer.server for answer in seen if answer.end > run.begin - REST_S[0]}
-    return Result(outage((answer.end for answer in seen), run.begin, end), len(lost), run.nodes_off(), len(run.steps),
-                  mounted_twice=twice.result(), needless_restart=harmless and len(servers) > 1, unrecovered=not active)
+    return Result(outage((answer.end for answer in seen), run.begin, end), len(lost) + run.lost_files, run.nodes_off(),
+                  len(run.steps), mounted_twice=twice.result(),
+                  needless_restart=harmless and len(servers) > 1, unrecovered=not active)

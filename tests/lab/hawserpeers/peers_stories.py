@@ -118,15 +118,19 @@ def stop_is_slow(run: Run) -> None:
 def disk_is_mounted_by_hand(run: Run) -> None:
     site = run.site
     sh(run.standby, "mount %s /var/extra; touch /var/extra/content" % site.disks["extra"])
-    unmount = typed(run.standby, "umount /var/extra")
+    unmount, last_command = typed(run.standby, "umount /var/extra"), "touch /var/extra/rest"
     try:
         site.define("data", "extra")
     except LabError as refusal:
         run.echo(str(refusal))
+        sh(run.standby, last_command)
         run.take(unmount)
         site.define("data", "extra")
     time.sleep(AFTERMATH_S)
+    if not run.steps:
+        sh(run.standby, last_command)
     run.insist(lambda: site.settled() in site.writers("extra"), [unmount])
+    run.lost_files = len({"content", "rest"} - set(sh(run.wait_settled(), "ls /var/extra").split()))
 
 
 def signal_database(node: Any, number: int) -> None:
@@ -190,7 +194,8 @@ STORIES = (
           "in a move, the server works on for %d s before it stops; its unit allows %d s"
           % (SLOW_STOP_S, STOP_TIMEOUT_S)),
     Story("disk-mounted-by-hand", "services", PAIR, disk_is_mounted_by_hand,
-          "a disk is filled on the standby, left on its mount point, and added to the service", alters_site=True),
+          "a disk is added to the service while it is filled on the standby, and is left on its mount point",
+          alters_site=True),
     Story("switchover", "databases", DATABASES, planned_move, "the administrator switches the primary"),
     Story("primary-crash", "databases", DATABASES, active_crashes, "the primary's node crashes"),
     Story("standby-crash", "databases", DATABASES, standby_crashes, "the synchronous standby's node crashes"),

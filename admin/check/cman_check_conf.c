@@ -17,7 +17,6 @@
 #include "clu_path.h"
 #include "cman_check_install.h"
 
-#define HEARTBEAT_AGENT "/usr/lib/ocf/resource.d/heartbeat/Dummy" /* shows that resource-agents is installed */
 #define MAX_FINDINGS 50
 #define SHORT_TOKEN_MS 1000
 #define SHORT_JOIN_S 6
@@ -40,17 +39,10 @@ static const char *part_of(const struct ccsd_finding *f)
 	return "config";
 }
 
-static const char *package_of(const struct clu_node *device)
-{
-	const char *agent = clu_node_attr(device, "agent");
-
-	return agent && (!strcmp(agent, "fence_xvm") || !strcmp(agent, "fence_virt")) ? "fence-virt" : "fence-agents";
-}
-
 static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 {
 	bool lacks_agent = !strcmp(f->id, "no-agent"), is_fence = !strcmp(clu_node_name(f->node), "fencedevice");
-	const char *package = is_fence ? package_of(f->node) : "resource-agents";
+	const char *package = NULL;
 	json_t *found;
 
 	/* A reader gets the version in force without its passwords. */
@@ -59,13 +51,15 @@ static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 	found = ccs_model_finding(f);
 	cman_check_add(ret, part_of(f), f->severity == CCSD_ERROR ? CMAN_FAULT : CMAN_DOUBT, NULL, "line %d: %s", f->line,
 		text_of(found, "cause"));
-	if (lacks_agent && !is_fence && f->severity == CCSD_WARNING && !access(HEARTBEAT_AGENT, F_OK)) {
-		cman_check_remedy(ret, "%s", text_of(found, "remedy"));
-	} else if (lacks_agent) {
+	if (lacks_agent && f->severity == CCSD_WARNING)
+		package = clu_path_agent_package(is_fence ? "fence" : "resource", clu_node_attr(f->node, "agent"));
+	if (package) {
 		cman_check_remedy(ret, "%s%s", cman_install_remedy("", package),
 			is_fence ? "" : ", or copy the agent to /usr/share/cluster on every node");
 		json_array_clear(GET(found, "actions"));
 		clu_finding_action(found, CLU_DO_INSTALL, package);
+	} else if (lacks_agent && *text_of(found, "remedy")) {
+		cman_check_remedy(ret, "%s", text_of(found, "remedy"));
 	} else {
 		cman_check_remedy(ret, "ccs_tool edit: %s", *text_of(found, "remedy") ? text_of(found, "remedy") : "correct it");
 	}

@@ -4,6 +4,7 @@
 
 #include "ccsd_refs_priv.h"
 #include "clu_fence_traits.h"
+#include "clu_path.h"
 
 #define MAX_UNLISTED 200	/* parameters of agents of a site that are looked at for misspelt ones */
 
@@ -52,13 +53,15 @@ static void check_parameters(struct ccsd_refs *r, const struct clu_node *n, cons
 }
 
 /* What to do about an agent that is not installed. */
-static const char *agent_remedy(const char *agent)
+static const char *agent_remedy(struct ccsd_refs *r, const char *agent)
 {
 	if (!strcmp(agent, "fence_manual") || !strcmp(agent, "fence_ack_manual"))
 		return "no program cuts a node off by hand: leave this device out, and when the node is lost, switch it off and say "
 			"\"fence_ack_manual NODE\"";
 	if (!strcmp(agent, "fence_xvm") || !strcmp(agent, "fence_virt"))
 		return "install the package fence-virt on every node";
+	if (ccsd_schema_installed(r->schema, "fence", CLU_AGENT_OF_FENCE_AGENTS, NULL))
+		return "install it from another package or by hand, since fence-agents lacks it, on every node";
 	return "install it on every node (most are in the package fence-agents)";
 }
 
@@ -83,7 +86,7 @@ static void check_agent(struct ccsd_refs *r, const struct clu_node *d)
 			"you mean \"%s\"?", agent, near.best);
 	else
 		ccsd_found(r->f, CCSD_WARNING, "no-agent", d, "agent", "agent=\"%.80s\" in <fencedevice>: it is not installed here, so "
-			"this node cannot fence with it; %s", agent, agent_remedy(agent));
+			"this node cannot fence with it; %s", agent, agent_remedy(r, agent));
 }
 
 static void check_device(struct ccsd_refs *r, const struct clu_node *d)

@@ -9,6 +9,7 @@
 #include "ccsd_refs_priv.h"
 #include "clu_core.h"
 #include "clu_instances.h"
+#include "clu_path.h"
 #include "clu_track_conf.h"
 
 #define SERVICE_NAME_BYTES 63	/* TYPE:NAME, as rgmanager and clustat hold it */
@@ -240,8 +241,7 @@ static void check_agent(struct ccsd_refs *r, const struct clu_node *n, const str
 	    (served && ccsd_schema_installed(r->schema, "resource", served, NULL)))
 		return;
 	agent = ocf ? name : served ? served : "of this type";
-	/* RHEL leaves many agents out of that package. */
-	package = ccsd_schema_installed(r->schema, "resource", "ocf:heartbeat:Dummy", NULL) ?
+	package = ccsd_schema_installed(r->schema, "resource", CLU_AGENT_OF_RESOURCE_AGENTS, NULL) ?
 		"it from another package or by hand, since resource-agents lacks it," : "the package resource-agents";
 	ccsd_found(r->f, CCSD_WARNING, "no-agent", n, NULL, "<%s>: no resource agent %s is installed here, and a node without it "
 		"cannot run the service; install %s on every node", clu_node_name(n), agent,

@@ -117,6 +117,17 @@ int clu_path_agent(const char *kind, const char *name, const char *prefer, char 
 	return r != -ENOENT ? r : try_list(fence ? "/usr/sbin" : "/usr/share/cluster", name, ret, size);
 }
 
+const char *clu_path_agent_package(const char *kind, const char *name)
+{
+	char path[PATH_MAX];
+
+	if (strcmp(kind, "fence") != 0)
+		return clu_path_agent(kind, CLU_AGENT_OF_RESOURCE_AGENTS, NULL, path, sizeof(path)) < 0 ? "resource-agents" : NULL;
+	if (name && (!strcmp(name, "fence_xvm") || !strcmp(name, "fence_virt")))
+		return "fence-virt";
+	return is_program(CLU_AGENT_OF_FENCE_AGENTS) ? NULL : "fence-agents";
+}
+
 int clu_path_mkdirs(const char *dir, int secret)
 {
 	char path[PATH_MAX];

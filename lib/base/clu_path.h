@@ -30,6 +30,13 @@ const char *clu_path(enum clu_path which);
  */
 int clu_path_agent(const char *kind, const char *name, const char *prefer, char *ret, unsigned size);
 
+/* Agents that show that a package is installed. Distributions leave other agents out of these packages. */
+#define CLU_AGENT_OF_RESOURCE_AGENTS "ocf:heartbeat:Dummy"
+#define CLU_AGENT_OF_FENCE_AGENTS "/usr/sbin/fence_wti"
+
+/* The package to advise for a missing agent of that kind. NULL: it is installed, so it lacks the agent. */
+const char *clu_path_agent_package(const char *kind, const char *name);
+
 /* How many files a folder below CLU_PATH_RUN has. One that cannot be read counts as one file. */
 unsigned clu_path_count_in_run(const char *folder);
 

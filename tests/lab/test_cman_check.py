@@ -178,6 +178,17 @@ def test_resource_agents_is_advised_only_where_it_is_missing(n1):
     assert "apt install resource-agents" in of(found, "warning", "agents")[0]["remedy"]
 
 
+def test_fence_agents_is_advised_only_where_it_is_missing(n1):
+    device = '<fencedevices><fencedevice name="d" agent="fence_left_out"/></fencedevices>'
+    n1.write(CLUSTER_CONF, conf().replace("</clusternodes>", "</clusternodes>" + device))
+    remedy = of(look(n1), "warning", "agents")[0]["remedy"]
+    assert "fence-agents lacks it" in remedy and "apt install" not in remedy
+    n1.run("mount", "--bind", "/dev/null", "/usr/sbin/fence_wti", check=True)
+    found = look(n1)
+    n1.run("umount", "/usr/sbin/fence_wti", check=True)
+    assert "apt install fence-agents" in of(found, "warning", "agents")[0]["remedy"]
+
+
 def test_configuration(n1):
     n1.write(CLUSTER_CONF, conf().replace('nodeid="2"', 'nodeid="1"'))
     found = look(n1)
@@ -243,7 +254,7 @@ def test_times_and_fencing(n1):
         ("fault", "watchdog", "/dev/none is not there", "modprobe softdog"),
         ("fault", "fence", "n2 could not be fenced from here: the password is refused", "fence_node -S -v n2"),
         ("warning", "fence", 'node "n1" has no fence method', "ccs_tool edit: add <fence>"),
-        ("warning", "agents", 'agent="fence_nobody_has"', "apt install fence-agents"),
+        ("warning", "agents", 'agent="fence_nobody_has"', "since fence-agents lacks it"),
         ("warning", "agents", "NobodyHas", "from another package or by hand"),
     ])
 

@@ -4,9 +4,11 @@
 #include <corosync/cmap.h>
 #include <errno.h>
 #include <poll.h>
+#include <qb/qbipcc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "clu_advice.h"
@@ -175,6 +177,25 @@ int clu_shell_corosync_start(struct clu_shell *s, struct clu_buf *why)
 		clu_shell_timer_set(s, &s->reconnect, RECONNECT_MS, s, on_reconnect);
 	}
 	return 0;
+}
+
+bool clu_shell_corosync_answers(int wait_ms)
+{
+	struct pollfd p = { .events = POLLIN };
+	qb_ipcc_connection_t *c = qb_ipcc_connect_async("cmap", 0, &p.fd);
+	int r;
+
+	if (!c)
+		return false;
+	do
+		r = poll(&p, 1, wait_ms);
+	while (r < 0 && errno == EINTR);
+	/* libqb frees a connection that has failed. It would wait for a missing answer, unless the socket is shut down. */
+	if (r <= 0)
+		(void)shutdown(p.fd, SHUT_RDWR);
+	if (qb_ipcc_connect_continue(c) == 0)
+		qb_ipcc_disconnect(c);
+	return r > 0;
 }
 
 /* ---- its end ---- */

@@ -31,6 +31,7 @@
 #define START_WARNED 255	/* in place of an exit code: success, and a warning follows */
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
 #define COROSYNC_ANSWER_MS 10500	/* just above the limit for a corosync that is starting */
+#define COROSYNC_RING_MS 300000	/* above any usual wait of a ring for its quorum device */
 #define LAST_WORD_MS 200	/* clients get so long to fetch what was said to them */
 
 /* How the start ended, from the daemon to the process that the user called. */
@@ -374,21 +375,40 @@ struct guard {
 	int done;	/* eventfd: corosync has answered; -1: nobody looks */
 };
 
-static void *guard_main(void *arg)
+static bool guard_is_done(const struct guard *g, int wait_ms)
 {
-	struct guard *g = arg;
 	struct pollfd p = { .fd = g->done, .events = POLLIN };
 	int r;
 
 	do
-		r = poll(&p, 1, COROSYNC_ANSWER_MS);
+		r = poll(&p, 1, wait_ms);
 	while (r < 0 && errno == EINTR);
-	if (r)
-		return NULL;
-	start_failed(g->e, 1, "corosync runs here but has given no answer for %d s: it is stopped, hangs or forms no ring; "
-		     "look at its process ('ps -C corosync -o pid,stat') and its log, then start %s again",
-		     COROSYNC_ANSWER_MS / 1000, g->e->name);
-	_exit(1);
+	return r != 0;
+}
+
+/* A sound corosync also holds requests back, while a new ring synchronises (doc/corosync.md 3). It still takes connections then. */
+static void *guard_main(void *arg)
+{
+	const struct guard *g = arg;
+	const uint64_t end = clu_shell_now_ms() + COROSYNC_RING_MS;
+
+	while (!guard_is_done(g, COROSYNC_ANSWER_MS / 2)) {
+		const bool answers = clu_shell_corosync_answers(COROSYNC_ANSWER_MS / 2);
+
+		if (guard_is_done(g, 0))
+			break;
+		if (!answers)
+			start_failed(g->e, 1, "corosync runs here but has given no answer for %d s: it is stopped, hangs or forms no ring; "
+				"look at its process ('ps -C corosync -o pid,stat') and its log, then start %s again",
+				COROSYNC_ANSWER_MS / 1000, g->e->name);
+		else if (clu_shell_now_ms() >= end)
+			start_failed(g->e, 1, "corosync has not completed a new ring in %d s; look at its log and at the network, "
+				"then start %s again", COROSYNC_RING_MS / 1000, g->e->name);
+		else
+			continue;
+		_exit(1);
+	}
+	return NULL;
 }
 
 static void guard_begin(struct guard *g)

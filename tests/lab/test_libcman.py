@@ -98,14 +98,16 @@ def one_lab(tmp_path_factory):
         yield lab
 
 
-DEVICE = "  expected_votes: 4\n  device {\n    model: disk\n    votes: 1\n    timeout: %d\n    sync_timeout: 60000\n  }\n"
+DEVICE = "  expected_votes: 4\n  device {\n    model: disk\n    votes: 1\n    timeout: %d\n    sync_timeout: %d\n  }\n"
 
 
-def conf(version=7, device=None):
+def conf(version=7, device=None, sync_ms=60000):
     """device: milliseconds after which a vote of the quorum device ends."""
     # totem's own version stays the same: corosync ends a node that comes back with a lower one.
     text = plain_corosync() + "hawser {\n  config_version: %d\n}\n" % version
-    return text.replace("corosync_votequorum\n", "corosync_votequorum\n" + DEVICE % device) if device else text
+    if not device:
+        return text
+    return text.replace("corosync_votequorum\n", "corosync_votequorum\n" + DEVICE % (device, sync_ms))
 
 
 @pytest.fixture(name="nodes")
@@ -130,9 +132,9 @@ def ended_clients():
         client.close()
 
 
-def start(*nodes, device=None):
+def start(*nodes, **settings):
     for node in nodes:
-        node.write("/etc/corosync/corosync.conf", conf(device=device))
+        node.write("/etc/corosync/corosync.conf", conf(**settings))
         node.run("setsid", "corosync", check=True)
     for node in nodes:
         wait_for(lambda n=node: "Nodes:            %d\n" % len(nodes) in n.run("corosync-quorumtool", "-s").out,
@@ -452,6 +454,26 @@ def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
     assert not [row for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@cpg", "@quorum") and row[2] != "0"]
     n2.kill("libcman_client", signal.SIGCONT)
     listening.wait(r"event \d+ 8")
+
+
+def test_a_daemon_that_starts_waits_for_a_ring_that_synchronises(nodes, clients, tmp_path):
+    """The ring waits for n2's stopped quorum device, longer than a daemon waits for a corosync that hangs."""
+    n1, n2, n3 = nodes
+    library = tmp_path / "late_request.so"
+    subprocess.run(["gcc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, HERE + "/late_request.c"], check=True)
+    n1.write("/var/lib/late_request.so", library.read_bytes())
+    start(*nodes, device=600000, sync_ms=15000)
+    device = clients(n2, "plain", "admin")
+    assert device.ask("register disk 1") == device.ask("poll 1") == "0 0"
+    assert n2.kill("libcman_client", signal.SIGSTOP)
+    with subprocess.Popen(n1.command(["env", "LD_PRELOAD=/var/lib/late_request.so", "fenced"])) as fenced:
+        wait_for(lambda: n1.run("rm", "/run/connected").code == 0, "fenced to connect", timeout=30)
+        n3.crash()
+        wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
+        n1.write("/run/request", "")
+        code = fenced.wait(120)
+    n2.kill("libcman_client", signal.SIGCONT)
+    assert code == 0
 
 
 def test_a_vote_that_is_not_repeated_ends(nodes, clients):

@@ -179,14 +179,14 @@ int clu_shell_corosync_start(struct clu_shell *s, struct clu_buf *why)
 	return 0;
 }
 
-bool clu_shell_corosync_answers(int wait_ms)
+bool clu_shell_corosync_hangs(int wait_ms)
 {
 	struct pollfd p = { .events = POLLIN };
 	qb_ipcc_connection_t *c = qb_ipcc_connect_async("cmap", 0, &p.fd);
 	int r;
 
 	if (!c)
-		return false;
+		return errno == EAGAIN; /* its backlog is full */
 	do
 		r = poll(&p, 1, wait_ms);
 	while (r < 0 && errno == EINTR);
@@ -195,7 +195,7 @@ bool clu_shell_corosync_answers(int wait_ms)
 		(void)shutdown(p.fd, SHUT_RDWR);
 	if (qb_ipcc_connect_continue(c) == 0)
 		qb_ipcc_disconnect(c);
-	return r > 0;
+	return r <= 0;
 }
 
 /* ---- its end ---- */

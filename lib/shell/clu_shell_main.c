@@ -393,11 +393,11 @@ static void *guard_main(void *arg)
 	const uint64_t end = clu_shell_now_ms() + COROSYNC_RING_MS;
 
 	while (!guard_is_done(g, COROSYNC_ANSWER_MS / 2)) {
-		const bool answers = clu_shell_corosync_answers(COROSYNC_ANSWER_MS / 2);
+		const bool hangs = clu_shell_corosync_hangs(COROSYNC_ANSWER_MS / 2);
 
 		if (guard_is_done(g, 0))
 			break;
-		if (!answers)
+		if (hangs)
 			start_failed(g->e, 1, "corosync runs here but has given no answer for %d s: it is stopped, hangs or forms no ring; "
 				"look at its process ('ps -C corosync -o pid,stat') and its log, then start %s again",
 				COROSYNC_ANSWER_MS / 1000, g->e->name);

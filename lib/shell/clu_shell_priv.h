@@ -145,8 +145,8 @@ bool clu_shell_wants_corosync(const struct clu_shell *s);
  * fails with the reason in why.
  */
 int clu_shell_corosync_start(struct clu_shell *s, struct clu_buf *why);
-/* Whether corosync answers a new connection in time. Any thread may ask. */
-bool clu_shell_corosync_answers(int wait_ms);
+/* Whether corosync runs, and leaves a new connection unanswered for that time. Any thread may ask. */
+bool clu_shell_corosync_hangs(int wait_ms);
 /* Called by whoever notices its end; the rest happens from the loop. */
 void clu_shell_corosync_lost(struct clu_shell *s);
 /*

@@ -5,8 +5,8 @@
 
 nfsd=/proc/fs/nfsd
 
-# device_number OPTION PATH: MAJOR:MINOR of a mount.
-device_number()
+# mount_number OPTION PATH: MAJOR:MINOR of a mount.
+mount_number()
 {
 	timeout 5 findmnt -rn -o MAJ:MIN "$1" "$2" | tail -n 1
 }
@@ -17,7 +17,7 @@ read_exports()
 	exports=
 	for path in $(exportfs -s | cut -d ' ' -f 1 | sort -u); do
 		# exportfs writes a blank as \040.
-		[ "$(device_number --target "$(printf %b "$path")")" != "$number" ] || { exports=same && return; }
+		[ "$(mount_number --target "$(printf %b "$path")")" != "$number" ] || { exports=same && return; }
 		exports=other
 	done
 }
@@ -43,7 +43,7 @@ start_threads()
 release_from_nfsd()
 {
 	{ read -r threads <$nfsd/threads; } 2>/dev/null && [ "$threads" -gt 0 ] || return 0
-	number=$(device_number --mountpoint "$dir")
+	number=$(mount_number --mountpoint "$dir")
 	[ -n "$number" ] || return 0
 	read_exports
 	if [ "$exports" = same ]; then

@@ -357,3 +357,21 @@ def test_the_state_of_a_service_has_one_writer():
 def test_each_sample_with_services_keeps_decisions():
     samples = [p for p in files(".conf", ".conf.sample") if p.startswith("conf/") and "<service " in text(p)]
     assert samples and not [path for path in samples if 'persistent_states="1"' not in text(path)]
+
+
+# Functions of the agents' libraries that are meant to be replaced.
+SHELL_HOOKS = set("before_stop check_others choose_addresses clean_up end_unsafe is_fit is_main is_ready last_error "
+                  "read_addresses run_server say unmarked validate_all".split())
+
+
+def with_libraries(script):
+    libraries = re.findall(r"shellcheck source=(?:SCRIPTDIR|agents/resource)/(\S+)", text(script))
+    return {script}.union(*(with_libraries("agents/resource/" + name) for name in libraries))
+
+
+def test_no_agent_replaces_a_function_of_its_libraries_by_accident():
+    twice = []
+    for script in (path for path in files("") if path.startswith("agents/resource/")):
+        names = [name for path in with_libraries(script) for name in re.findall(r"^(\w+)\(\)", text(path), re.M)]
+        twice += [(script, name) for name in set(names) - SHELL_HOOKS if names.count(name) > 1]
+    assert not twice, "the shell takes the later one silently: rename it"

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "clu_advice.h"
+#include "clu_flow.h"
 #include "clu_log.h"
 #include "clu_random.h"
 #include "clu_shell_priv.h"
@@ -64,6 +65,7 @@ static void learn_name(struct clu_shell *s)
 	bool found = false;
 
 	if (s->nodeid && cmap_initialize(&cmap) == CS_OK) {
+		clu_flow_wait(s->cpg.flow);
 		if (cmap_iter_init(cmap, "nodelist.node.", &iter) == CS_OK) {
 			cmap_value_types_t type;
 			size_t len;

@@ -297,20 +297,25 @@ cs_error_t clu_shell_cpg_open(struct clu_shell *s, uint32_t *ret_nodeid)
 	s->cpg.queue_end = &s->cpg.queue;
 	s->cpg.held_end = &s->cpg.held;
 	s->cpg.n_ring_nodes = 0;
+	/* First, since a synchronisation stops only the connections that are open when it begins. */
+	s->cpg.flow = clu_flow_open();
 	e = cpg_model_initialize(&s->cpg.handle, CPG_MODEL_V1, (cpg_model_data_t *)&model, s);
-	if (e != CS_OK)
+	if (e != CS_OK) {
+		clu_flow_close(s->cpg.flow);
 		return e;
+	}
+	clu_flow_wait(s->cpg.flow);
 	e = cpg_local_get(s->cpg.handle, &nodeid);
 	if (e == CS_OK)
 		e = cpg_fd_get(s->cpg.handle, &s->cpg.fd);
 	if (e == CS_OK && qb_loop_poll_add(s->loop, QB_LOOP_HIGH, s->cpg.fd, POLLIN, s, on_readable) < 0)
 		e = CS_ERR_NO_MEMORY;
 	if (e != CS_OK) {
+		clu_flow_close(s->cpg.flow);
 		(void)cpg_finalize(s->cpg.handle);
 		return e;
 	}
 	s->cpg.open = true;
-	s->cpg.flow = clu_flow_open();
 	*ret_nodeid = nodeid;
 	return CS_OK;
 }

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "clu_flow.h"
 #include "clu_log.h"
 #include "clu_shell_priv.h"
 
@@ -104,6 +105,7 @@ cs_error_t clu_shell_quorum_open(struct clu_shell *s)
 	if (type == QUORUM_FREE)
 		clu_log(CLU_WARNING, "corosync has no quorum provider: this node never becomes quorate; set quorum.provider "
 			"in corosync.conf");
+	clu_flow_wait(s->cpg.flow);
 	e = quorum_fd_get(s->quorum.handle, &s->quorum.fd);
 	if (e == CS_OK)
 		e = quorum_trackstart(s->quorum.handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES);

@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* For LD_PRELOAD: a daemon that has connected to corosync makes /run/connected. Its first request waits for /run/request. */
+/* For LD_PRELOAD: a daemon that has connected to corosync makes /run/connected, waits for /run/request, and makes /run/released. */
 #include <corosync/cpg.h>
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <unistd.h>
 
-cs_error_t cpg_local_get(cpg_handle_t handle, unsigned int *local_nodeid)
+cs_error_t cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model, cpg_model_data_t *data, void *context)
 {
-	cs_error_t (*real)(cpg_handle_t, unsigned int *) = dlsym(RTLD_NEXT, "cpg_local_get");
+	__typeof__(cpg_model_initialize) *real = dlsym(RTLD_NEXT, "cpg_model_initialize");
+	const cs_error_t e = real(handle, model, data, context);
 
 	close(creat("/run/connected", 0644));
 	while (access("/run/request", F_OK) != 0)
 		(void)poll(NULL, 0, 20);
-	return real(handle, local_nodeid);
+	close(creat("/run/released", 0644));
+	return e;
 }

@@ -436,6 +436,11 @@ def test_quorum_device(nodes, clients):
     assert c.ask("poll 1") == "-1 ENOENT"
 
 
+def unread_requests(node):
+    rows = [line.split() for line in node.run("ss", "-xHn", check=True).out.splitlines()]
+    return [row for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@cpg", "@quorum") and row[2] != "0"]
+
+
 def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
     """An unread request makes corosync spin. The ring synchronises for as long as n2's quorum device is stopped."""
     n1, n2, n3 = nodes
@@ -450,8 +455,7 @@ def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
     n1.run("corosync-cmapctl", "-s", "hawser.config_version", "str", "8", check=True)
     assert asking.ask("count") == "3 0"
     assert ending.ask("finish plain") == "0 0"
-    rows = [line.split() for line in n1.run("ss", "-xHn", check=True).out.splitlines()]
-    assert not [row for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@cpg", "@quorum") and row[2] != "0"]
+    assert not unread_requests(n1)
     n2.kill("libcman_client", signal.SIGCONT)
     listening.wait(r"event \d+ 8")
 
@@ -471,9 +475,11 @@ def test_a_daemon_that_starts_waits_for_a_ring_that_synchronises(nodes, clients,
         n3.crash()
         wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
         n1.write("/run/request", "")
+        wait_for(lambda: n1.run("rm", "/run/released").code == 0, "fenced to go on", timeout=30)
+        unread = unread_requests(n1)
         code = fenced.wait(120)
     n2.kill("libcman_client", signal.SIGCONT)
-    assert code == 0
+    assert code == 0 and not unread
 
 
 def test_a_vote_that_is_not_repeated_ends(nodes, clients):

@@ -224,8 +224,9 @@ static void tell_next(struct assist *c, const char *folder)
 	const char *address = task_before(assist_value(c, "address"), "/");
 
 	assist_next(c, task_format("Clients connect to %s, port %d.", address, port_of(database(c))), NULL);
-	assist_next(c, "No standby can copy the data while a node's firewall closes that port. With firewalld, run on each:",
-		task_format("firewall-cmd --permanent --add-port=%d/tcp && firewall-cmd --reload", port_of(database(c))));
+	assist_next(c, "No standby can copy the data while a node's firewall closes that port. "
+		       "With firewalld, run this on each, for the zone of the cluster's interface:",
+		task_format("firewall-cmd --permanent --zone=ZONE --add-port=%d/tcp && firewall-cmd --reload", port_of(database(c))));
 	assist_next(c,
 		task_format("Admit the clients in %s/pg_hba.conf on %s, since that file is not replicated. For example:", folder,
 			task_join(nodes_except(c, ""), " and ")),

@@ -242,7 +242,7 @@ def test_a_replicated_database_is_added_and_drilled(lab):
     lab_postgres.query(n2, lab_postgres.SCHEMA + "; INSERT INTO written VALUES (7)")
     add = "add replicated --address 10.77.0.201 --config " + lab_postgres.CONFIG
     said = hawser(n3, add)
-    assert "service:db runs on n2" in said and "--add-port=5432/tcp" in said
+    assert "service:db runs on n2" in said and "--zone=ZONE --add-port=5432/tcp" in said
     wait_for(lambda: n3.run("hawser", "drill", "db", "--check", timeout=60).code == 0, "the standby",
              timeout=120, every=1)
     assert "Unchanged" in hawser(n1, add)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* For LD_PRELOAD: a daemon that has connected to corosync makes /run/connected, waits for /run/request, and makes /run/released. */
+/* For LD_PRELOAD: once connected to corosync, a daemon makes /run/connected, awaits /run/request, and makes /run/released. */
 #include <corosync/cpg.h>
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -14,13 +14,34 @@
 #include "clu_store.h"
 #include "preflight_listing.h"
 
+#define BACKUPS "/etc/lvm/backup/"
 #define DEVICES_FILE "/etc/lvm/devices/system.devices"
 /* Prints a row "GROUP,DISK,UUID" for each physical volume. A search for an absent one would write what it finds to that file. */
-#define PVS                                                                                    \
-	"lvm", "pvs", "--foreign", "--shared", "--nolocking", "--noheadings", "--separator=,", \
-		"--options=vg_name,pv_name,pv_uuid", "--config=devices/search_for_devnames=\"none\""
+#define PVS "lvm", "pvs", "--foreign", "--shared", "--nolocking", "--noheadings", "--separator=,", PVS_COLUMNS, PVS_CONFIG
+#define PVS_COLUMNS "--options=vg_name,pv_name,pv_uuid"
+#define PVS_CONFIG "--config=devices/search_for_devnames=\"none\" devices/filter=[\"r@" STOPPED_BY_SERVICES "@\"]"
+/*
+ * These devices cannot be stopped while they are open, and a scan that waits for one disk keeps the others open.
+ * The filter counts only without the devices file. With it, LVM opens the disks that each of its commands opens.
+ */
+#define STOPPED_BY_SERVICES "^/dev/(drbd|md|disk/by-id/dm-uuid-(CRYPT|VDO)-)"
 #define NO_DISK "[unknown]"
 #define BLANKS " \n"
+
+/* A physical volume that is the logical volume /dev/GROUP/NAME appears only when that group starts. */
+static bool lies_on_group(const char *backup)
+{
+	char path[PATH_MAX], group[NAME_MAX + 1], slash;
+
+	for (const char *p = backup; (p = strstr(p, "\tdevice = \"")); p++) {
+		if (sscanf(p, "\tdevice = \"/dev/%255[^/\"]%c", group, &slash) != 2 || slash != '/')
+			continue;
+		snprintf(path, sizeof(path), BACKUPS "%s", group);
+		if (!access(path, F_OK))
+			return true;
+	}
+	return false;
+}
 
 /* From LVM's backup of the metadata and udev's links. LVM itself would open every disk, and could make the stop of one fail. */
 static enum clu_answer by_backup(const char *name)
@@ -30,7 +51,7 @@ static enum clu_answer by_backup(const char *name)
 	char path[PATH_MAX];
 	const char *p = NULL, *end = NULL;
 
-	snprintf(path, sizeof(path), "/etc/lvm/backup/%s", name);
+	snprintf(path, sizeof(path), BACKUPS "%s", name);
 	if (!access("/dev/disk/by-id", F_OK) && clu_store_read(path, PREFLIGHT_MAX_FILE, &backup) == 0)
 		p = strstr(clu_buf_text(&backup), "physical_volumes {");
 	if (p)
@@ -46,7 +67,7 @@ static enum clu_answer by_backup(const char *name)
 		answer = access(path, F_OK) ? CLU_A_MISSING : CLU_A_PRESENT;
 	}
 	/* udev has no link for a disk that another node has added to a shared group. */
-	if (answer == CLU_A_MISSING && strstr(clu_buf_text(&backup), "\tlock_args = "))
+	if (answer == CLU_A_MISSING && (strstr(clu_buf_text(&backup), "\tlock_args = ") || lies_on_group(clu_buf_text(&backup))))
 		answer = CLU_A_UNKNOWN;
 	clu_buf_free(&backup);
 	return answer;

@@ -106,6 +106,11 @@ def test_a_disk_that_the_devices_file_of_lvm_hides_is_named(node, tmp_path):
         try:
             a.do("validate-all", 5, "lvmdevices --adddev")
             assert answer("other") == ["?"]
+            # The search opens no device that a service may have to stop.
+            for name, disk in zip(("drbd7", "md7"), disks):
+                sh(node, "cp -a %s /dev/%s" % (disk, name))
+            assert answer() == ["?"]
+            sh(node, "rm /dev/drbd7 /dev/md7")
             # At first the whole group is hidden, and then a disk as after vgextend on another node.
             named = []
             for _ in disks:

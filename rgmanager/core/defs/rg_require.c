@@ -21,6 +21,7 @@ struct walk {
 	const struct rg_inst *inst;
 	const struct rg_policy *policy;
 	bool after_volumes, after_anything;
+	bool after_disks; /* after a volume that is no volume group; whether one group lies on another is seen on the node */
 	bool after_services, may_run, came_first, has_ipv4, has_ipv6;
 };
 
@@ -45,6 +46,11 @@ static bool may_do_anything(const struct rg_inst *i, const char *libexec)
 	return !has_known_agent(i, libexec) || i->type->kind == CLU_RES_SCRIPT || i->type->kind == CLU_RES_UNIT;
 }
 
+static bool is_volume_group(const struct rg_inst *i)
+{
+	return i->type->space && !strcmp(i->type->space, "lvm");
+}
+
 static struct rg_requirement *add(const struct walk *w, enum clu_question question, const char *arguments)
 {
 	struct rg_requirement *q = rg_requirements_add(w->all, question, arguments);
@@ -67,11 +73,11 @@ static const char *attr_of(const void *ctx, const char *name)
 static void take_need(const void *ctx, const struct clu_need *need)
 {
 	const struct walk *w = ctx;
-	bool is_device = need->question == CLU_Q_DEVICE || need->question == CLU_Q_VOLUME_GROUP;
 	struct rg_requirement *q;
 
 	/* A promotion opens no port: the copy has it. */
-	if ((is_device && w->after_volumes) || (need->question == CLU_Q_ADDRESS && w->after_anything) ||
+	if ((need->question == CLU_Q_DEVICE && w->after_volumes) || (need->question == CLU_Q_VOLUME_GROUP && w->after_disks) ||
+		(need->question == CLU_Q_ADDRESS && w->after_anything) ||
 		(need->question == CLU_Q_PORTS && w->inst->role == RG_ROLE_PRIMARY))
 		return;
 	q = add(w, need->question, need->arguments);
@@ -171,6 +177,7 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	w.after_volumes = r->has_volumes &&
 			  (w.after_services || names_provider(r, p->depend.first) || names_provider(r, p->with.first));
 	w.after_services |= w.after_volumes;
+	w.after_disks = w.after_volumes;
 	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
 		if (i->address)
 			*(strchr(i->address, ':') ? &w.has_ipv6 : &w.has_ipv4) = true;
@@ -182,6 +189,7 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 			require_reachable(&w, root);
 		w.after_anything |= may_do_anything(w.inst, libexec);
 		w.after_volumes |= w.after_anything || w.inst->type->kind == CLU_RES_VOLUME;
+		w.after_disks |= w.after_anything || (w.inst->type->kind == CLU_RES_VOLUME && !is_volume_group(w.inst));
 	}
 	if (order.error)
 		r->error = order.error;

@@ -357,6 +357,19 @@ static void a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place(void *
 	w_free(w);
 }
 
+static void each_volume_group_is_checked_unless_the_service_provides_its_disks(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w_config(w, HEAD("2") DOMAINS "<service name='db'><lvm name='v' vg_name='data'/><lvm name='w' vg_name='wal'/></service>"
+				      "<service name='mail'><drbd name='r' resource='r0'><lvm name='x' vg_name='spool'/></drbd>"
+				      "</service>" TAIL);
+	assert_non_null(strstr(w->preflight[3].input, "g\tdata\n"));
+	assert_non_null(strstr(w->preflight[3].input, "g\twal\n"));
+	assert_null(strstr(w->preflight[3].input, "g\tspool\n"));
+	w_free(w);
+}
+
 static void a_member_outside_of_the_domain_keeps_its_volume(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
@@ -610,6 +623,7 @@ int main(void)
 		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),
 		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),
 		cmocka_unit_test(a_new_service_names_a_disk_that_is_mounted_in_the_wrong_place),
+		cmocka_unit_test(each_volume_group_is_checked_unless_the_service_provides_its_disks),
 		cmocka_unit_test(a_member_outside_of_the_domain_keeps_its_volume),
 		cmocka_unit_test(after_an_upgrade_a_member_outside_of_the_domain_keeps_its_servers),
 		cmocka_unit_test(a_chain_of_with_is_followed_to_its_end),

@@ -33,7 +33,7 @@
 #define VALIDATE_MS 20000
 #define TEST_S 10
 #define VERSION_MS 5000
-#define CMAND_MS 320000		/* it waits for corosync's new ring for 300 s */
+#define CMAND_MS (CLU_START_RING_MS + 20000)
 #define CMAND_END_MS 5000
 #define CMAND_RUNS 4		/* its exit code when another one runs */
 #define LOG_BYTES 8192

@@ -13,6 +13,8 @@ bool clu_running_ever(const char *daemon);
 /* The lock of this name is held while a unit's start waits for other nodes. The later units then wait too. */
 #define CLU_START_WAITS "start-waits"
 #define CLU_START_WAITS_WHY "the node's start waits for quorum, or for a missing node"
+/* A daemon that starts waits so long for corosync's new ring: above any usual wait of a ring for its quorum device. */
+#define CLU_START_RING_MS 300000
 /* Pacemaker serves on this node's corosync. Whatever ends that corosync, or starts Hawser, then harms its resources. */
 bool clu_running_pacemaker(void);
 #define CLU_PACEMAKER_ADVICE "see crm_mon; \"hawser takeover\" moves its services to Hawser"

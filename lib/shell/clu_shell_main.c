@@ -31,7 +31,6 @@
 #define START_WARNED 255	/* in place of an exit code: success, and a warning follows */
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
 #define COROSYNC_ANSWER_MS 10500	/* just above the limit for a corosync that is starting */
-#define COROSYNC_RING_MS 300000	/* above any usual wait of a ring for its quorum device */
 #define LAST_WORD_MS 200	/* clients get so long to fetch what was said to them */
 
 /* How the start ended, from the daemon to the process that the user called. */
@@ -390,7 +389,7 @@ static bool guard_is_done(const struct guard *g, int wait_ms)
 static void *guard_main(void *arg)
 {
 	const struct guard *g = arg;
-	const uint64_t end = clu_shell_now_ms() + COROSYNC_RING_MS;
+	const uint64_t end = clu_shell_now_ms() + CLU_START_RING_MS;
 
 	while (!guard_is_done(g, COROSYNC_ANSWER_MS / 2)) {
 		const bool hangs = clu_shell_corosync_hangs(COROSYNC_ANSWER_MS / 2);
@@ -403,9 +402,12 @@ static void *guard_main(void *arg)
 				COROSYNC_ANSWER_MS / 1000, g->e->name);
 		else if (clu_shell_now_ms() >= end)
 			start_failed(g->e, 1, "corosync has not completed a new ring in %d s; look at its log and at the network, "
-				"then start %s again", COROSYNC_RING_MS / 1000, g->e->name);
-		else
+				"then start %s again", CLU_START_RING_MS / 1000, g->e->name);
+		else {
+			/* systemd would end the start after its own 90 s. */
+			(void)clu_notify("EXTEND_TIMEOUT_USEC=90000000");
 			continue;
+		}
 		_exit(1);
 	}
 	return NULL;

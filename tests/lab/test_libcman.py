@@ -4,6 +4,7 @@ import os
 import re
 import select
 import signal
+import socket
 import subprocess
 import time
 
@@ -470,7 +471,10 @@ def test_a_daemon_that_starts_waits_for_a_ring_that_synchronises(nodes, clients,
     device = clients(n2, "plain", "admin")
     assert device.ask("register disk 1") == device.ask("poll 1") == "0 0"
     assert n2.kill("libcman_client", signal.SIGSTOP)
-    with subprocess.Popen(n1.command(["env", "LD_PRELOAD=/var/lib/late_request.so", "fenced"])) as fenced:
+    argv = n1.command(["env", "LD_PRELOAD=/var/lib/late_request.so", "NOTIFY_SOCKET=/var/lib/notify", "fenced"])
+    systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    systemd.bind(n1.path("/var/lib/notify"))
+    with systemd, subprocess.Popen(argv) as fenced:
         wait_for(lambda: n1.run("rm", "/run/connected").code == 0, "fenced to connect", timeout=30)
         n3.crash()
         wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
@@ -478,8 +482,9 @@ def test_a_daemon_that_starts_waits_for_a_ring_that_synchronises(nodes, clients,
         wait_for(lambda: n1.run("rm", "/run/released").code == 0, "fenced to go on", timeout=30)
         unread = unread_requests(n1)
         code = fenced.wait(120)
+        told = systemd.recv(100, socket.MSG_DONTWAIT)
     n2.kill("libcman_client", signal.SIGCONT)
-    assert code == 0 and not unread
+    assert code == 0 and not unread and told.startswith(b"EXTEND_TIMEOUT_USEC=")
 
 
 def test_a_vote_that_is_not_repeated_ends(nodes, clients):

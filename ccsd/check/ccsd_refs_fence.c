@@ -60,7 +60,8 @@ static const char *agent_remedy(struct ccsd_refs *r, const char *agent)
 			"\"fence_ack_manual NODE\"";
 	if (!strcmp(agent, "fence_xvm") || !strcmp(agent, "fence_virt"))
 		return "install the package fence-virt on every node";
-	if (ccsd_schema_installed(r->schema, "fence", CLU_AGENT_OF_FENCE_AGENTS, NULL))
+	if (ccsd_schema_installed(r->schema, "fence", CLU_AGENT_OF_FENCE_AGENTS, NULL) &&
+		ccsd_schema_installed(r->schema, "fence", CLU_OTHER_AGENT_OF_FENCE_AGENTS, NULL))
 		return "install it from another package or by hand, since fence-agents lacks it, on every node";
 	return "install it on every node (most are in the package fence-agents)";
 }

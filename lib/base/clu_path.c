@@ -125,7 +125,7 @@ const char *clu_path_agent_package(const char *kind, const char *name)
 		return clu_path_agent(kind, CLU_AGENT_OF_RESOURCE_AGENTS, NULL, path, sizeof(path)) < 0 ? "resource-agents" : NULL;
 	if (name && (!strcmp(name, "fence_xvm") || !strcmp(name, "fence_virt")))
 		return "fence-virt";
-	return is_program(CLU_AGENT_OF_FENCE_AGENTS) ? NULL : "fence-agents";
+	return is_program(CLU_AGENT_OF_FENCE_AGENTS) && is_program(CLU_OTHER_AGENT_OF_FENCE_AGENTS) ? NULL : "fence-agents";
 }
 
 int clu_path_mkdirs(const char *dir, int secret)

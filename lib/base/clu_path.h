@@ -32,7 +32,9 @@ int clu_path_agent(const char *kind, const char *name, const char *prefer, char 
 
 /* Agents that show that a package is installed. Distributions leave other agents out of these packages. */
 #define CLU_AGENT_OF_RESOURCE_AGENTS "ocf:heartbeat:Dummy"
+/* Where each fence agent has a package, fence-agents brings them all. These two drive switches of different makers. */
 #define CLU_AGENT_OF_FENCE_AGENTS "/usr/sbin/fence_wti"
+#define CLU_OTHER_AGENT_OF_FENCE_AGENTS "/usr/sbin/fence_eps"
 
 /* The package to advise for a missing agent of that kind. NULL: it is installed, so it lacks the agent. */
 const char *clu_path_agent_package(const char *kind, const char *name);

@@ -183,10 +183,12 @@ def test_fence_agents_is_advised_only_where_it_is_missing(n1):
     n1.write(CLUSTER_CONF, conf().replace("</clusternodes>", "</clusternodes>" + device))
     remedy = of(look(n1), "warning", "agents")[0]["remedy"]
     assert "fence-agents lacks it" in remedy and "apt install" not in remedy
-    n1.run("mount", "--bind", "/dev/null", "/usr/sbin/fence_wti", check=True)
-    found = look(n1)
-    n1.run("umount", "/usr/sbin/fence_wti", check=True)
-    assert "apt install fence-agents" in of(found, "warning", "agents")[0]["remedy"]
+    # One agent alone may come from a package of its own.
+    for absent in ("/usr/sbin/fence_wti", "/usr/sbin/fence_eps"):
+        n1.run("mount", "--bind", "/dev/null", absent, check=True)
+        found = look(n1)
+        n1.run("umount", absent, check=True)
+        assert "apt install fence-agents" in of(found, "warning", "agents")[0]["remedy"]
 
 
 def test_configuration(n1):

@@ -287,7 +287,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_FSTYPE:
 		return file_system_type(arguments[0]);
 	case CLU_Q_VOLUME_GROUP:
-		return preflight_volume_group(arguments[0], detail);
+		return preflight_volume_group(arguments, detail);
 	case CLU_Q_DRBD:
 		return drbd_resource(arguments[0]);
 	case CLU_Q_ADDRESS:

@@ -11,39 +11,54 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "clu_path.h"
 #include "clu_store.h"
 #include "preflight_listing.h"
 
 #define BACKUPS "/etc/lvm/backup/"
 #define DEVICES_FILE "/etc/lvm/devices/system.devices"
-/* Prints a row "GROUP,DISK,UUID" for each physical volume. A search for an absent one would write what it finds to that file. */
-#define PVS "lvm", "pvs", "--foreign", "--shared", "--nolocking", "--noheadings", "--separator=,", PVS_COLUMNS, PVS_CONFIG
-#define PVS_COLUMNS "--options=vg_name,pv_name,pv_uuid"
-#define PVS_CONFIG "--config=devices/search_for_devnames=\"none\" devices/filter=[\"r@" STOPPED_BY_SERVICES "@\"]"
-/*
- * These devices cannot be stopped while they are open, and a scan that waits for one disk keeps the others open.
- * The filter counts only without the devices file. With it, LVM opens the disks that each of its commands opens.
- */
-#define STOPPED_BY_SERVICES "^/dev/(drbd|md|disk/by-id/dm-uuid-(CRYPT|VDO)-)"
+/* Prints a row for each part of a physical volume. */
+#define PVS                                                                                                  \
+	"lvm", "pvs", "--foreign", "--shared", "--nolocking", "--noheadings", "--segments", "--separator=,", \
+		"--options=vg_name,pv_name,pv_uuid,lv_name,vg_lock_type,vg_systemid"
+/* LVM's hints lack a disk that another node has prepared. A search for an absent disk would write to the devices file. */
+#define PVS_CONFIG "--config=devices/hints=\"none\" devices/search_for_devnames=\"none\""
+/* The devices that a service may have to stop. */
+#define PVS_FILTER " devices/filter=[\"r@^/dev/(drbd|md|nbd|disk/by-id/dm-uuid-(CRYPT|VDO)-)@\"]"
+#define LVM_FAILED 5
 #define NO_DISK "[unknown]"
 #define BLANKS " \n"
 
-/* A physical volume that is the logical volume /dev/GROUP/NAME appears only when that group starts. */
-static bool lies_on_group(const char *backup)
-{
-	char path[PATH_MAX], group[NAME_MAX + 1], slash;
+struct row {
+	char text[PATH_MAX];
+	const char *disk, *uuid, *volume;
+	const char *guard; /* "LOCK TYPE,SYSTEM ID" */
+};
 
-	for (const char *p = backup; (p = strstr(p, "\tdevice = \"")); p++) {
-		if (sscanf(p, "\tdevice = \"/dev/%255[^/\"]%c", group, &slash) != 2 || slash != '/')
-			continue;
-		snprintf(path, sizeof(path), BACKUPS "%s", group);
-		if (!access(path, F_OK))
-			return true;
-	}
-	return false;
+/* A volume group as this node's LVM sees it. */
+struct group {
+	bool is_seen, lacks_disk, lacks_data, has_tags_only;
+};
+
+/* A physical volume that is the logical volume /dev/GROUP/NAME appears only when that group starts. */
+static bool lies_on_group(const char *name)
+{
+	struct clu_buf backup = CLU_BUF_INIT;
+	char path[PATH_MAX], group[NAME_MAX + 1], slash;
+	bool found = false;
+
+	snprintf(path, sizeof(path), BACKUPS "%s", name);
+	if (clu_store_read(path, PREFLIGHT_MAX_FILE, &backup) == 0)
+		for (const char *p = clu_buf_text(&backup); !found && (p = strstr(p, "\tdevice = \"")); p++)
+			if (sscanf(p, "\tdevice = \"/dev/%255[^/\"]%c", group, &slash) == 2 && slash == '/') {
+				snprintf(path, sizeof(path), BACKUPS "%s", group);
+				found = !access(path, F_OK);
+			}
+	clu_buf_free(&backup);
+	return found;
 }
 
-/* From LVM's backup of the metadata and udev's links. LVM itself would open every disk, and could make the stop of one fail. */
+/* From LVM's backup of the metadata and udev's links. It opens no disk. */
 static enum clu_answer by_backup(const char *name)
 {
 	struct clu_buf backup = CLU_BUF_INIT;
@@ -67,7 +82,7 @@ static enum clu_answer by_backup(const char *name)
 		answer = access(path, F_OK) ? CLU_A_MISSING : CLU_A_PRESENT;
 	}
 	/* udev has no link for a disk that another node has added to a shared group. */
-	if (answer == CLU_A_MISSING && (strstr(clu_buf_text(&backup), "\tlock_args = ") || lies_on_group(clu_buf_text(&backup))))
+	if (answer == CLU_A_MISSING && (strstr(clu_buf_text(&backup), "\tlock_args = ") || lies_on_group(name)))
 		answer = CLU_A_UNKNOWN;
 	clu_buf_free(&backup);
 	return answer;
@@ -89,18 +104,44 @@ static bool is_part_of_another(const char *disk)
 	return held;
 }
 
-/* The next row of a listing at or after *at that begins with the prefix. */
-static bool next_row(const char **at, const char *prefix, char row[PATH_MAX])
+/* Reads the group's next row at or after *at. */
+static bool next_row(const char **at, const char *group, struct row *ret)
 {
 	while (*(*at += strspn(*at, BLANKS))) {
 		const size_t len = strcspn(*at, BLANKS);
+		char *rest = ret->text;
 
-		snprintf(row, PATH_MAX, "%.*s", (int)len, *at);
+		snprintf(ret->text, sizeof(ret->text), "%.*s", (int)len, *at);
 		*at += len;
-		if (!strncmp(row, prefix, strlen(prefix)))
+		if (strcmp(strsep(&rest, ","), group) != 0)
+			continue;
+		ret->disk = strsep(&rest, ",");
+		ret->uuid = strsep(&rest, ",");
+		ret->volume = strsep(&rest, ",");
+		ret->guard = rest;
+		if (rest)
 			return true;
 	}
 	return false;
+}
+
+static struct group read_group(const struct listing *volumes, const char *name)
+{
+	const char *at = clu_buf_text(&volumes->text);
+	struct group g = { 0 };
+	struct row row;
+
+	while (next_row(&at, name, &row)) {
+		const bool is_absent = !strcmp(row.disk, NO_DISK);
+		const bool is_redundant = strstr(row.volume, "_rimage_") || strstr(row.volume, "_rmeta_") ||
+					  strstr(row.volume, "_pmspare");
+
+		g.is_seen = true;
+		g.lacks_disk |= is_absent;
+		g.lacks_data |= is_absent && *row.volume && !is_redundant;
+		g.has_tags_only = !strcmp(row.guard, ",") || !strcmp(row.guard, "none,");
+	}
+	return g;
 }
 
 /* LVM's commands find a listed volume under a new name by themselves. Any other disk with its id is a second way to its data. */
@@ -115,43 +156,79 @@ static bool is_listed(const char *uuid)
 	return listing_find(listing_of_file(&file, DEVICES_FILE), field, BLANKS) != CLU_A_MISSING;
 }
 
-/*
- * With a devices file, which is RHEL's default, LVM uses only the disks that it names. vgcreate and vgextend add a disk on their
- * own node alone, and the other nodes have no record of that. So LVM is asked, and it opens other disks only for a group that it
- * finds incomplete.
- */
-static enum clu_answer by_lvm(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+/* With a devices file, which is RHEL's default, LVM uses only the disks in it. vgextend adds one on its own node alone. */
+static bool find_unlisted(const struct listing *all, const struct listing *listed, const char *name,
+	char ret[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	static struct listing waiting, listed, all;
-	char prefix[NAME_MAX + 2], missing[sizeof(prefix) + sizeof(NO_DISK)], row[PATH_MAX];
-	const char *at;
+	const char *at = clu_buf_text(&all->text);
+	struct row row;
 
-	/* A scan that waits for a disk cannot be killed, so each check would add one. */
-	if (listing_of_tool(&waiting, (const char *[]){ "pgrep", "-x", "-r", "D", "lvm", NULL }, 1)->text.len ||
-		!listing_of_tool(&listed, (const char *[]){ PVS, NULL }, 0)->known)
-		return CLU_A_UNKNOWN;
-	snprintf(prefix, sizeof(prefix), "%s,", name);
-	snprintf(missing, sizeof(missing), "%s" NO_DISK, prefix);
-	at = clu_buf_text(&listed.text);
-	if (next_row(&at, prefix, row) && listing_find(&listed, missing, BLANKS ",") == CLU_A_MISSING)
-		return CLU_A_PRESENT;
-	at = clu_buf_text(&listing_of_tool(&all, (const char *[]){ PVS, "--devicesfile", "", NULL }, 0)->text);
-	while (all.known && next_row(&at, prefix, row)) {
-		const bool is_used = listing_find(&listed, row, BLANKS) == CLU_A_PRESENT;
-		char *uuid = row + strlen(prefix);
-		const char *disk = strsep(&uuid, ",");
+	while (next_row(&at, name, &row)) {
+		const bool is_used = listing_find(listed, row.disk, ",") == CLU_A_PRESENT;
 
-		if (!is_used && *disk == '/' && uuid && !is_listed(uuid) && !is_part_of_another(disk)) {
-			snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", disk);
-			return CLU_A_UNLISTED;
+		if (!is_used && *row.disk == '/' && !is_listed(row.uuid) && !is_part_of_another(row.disk)) {
+			snprintf(ret, CLU_PREFLIGHT_DETAIL_MAX, "%s", row.disk);
+			return true;
 		}
 	}
-	return CLU_A_UNKNOWN;
+	return false;
 }
 
-enum clu_answer preflight_volume_group(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+/* Without a volume_list that leaves it out, the node activates the group at boot. The agent refuses to start then. */
+static bool is_activated_at_boot(const char *name)
 {
-	const enum clu_answer answer = access(DEVICES_FILE, F_OK) ? CLU_A_UNKNOWN : by_lvm(name, detail);
+	static struct listing list;
 
-	return answer == CLU_A_UNKNOWN ? by_backup(name) : answer;
+	listing_of_tool(&list, (const char *[]){ "lvm", "lvmconfig", "activation/volume_list", NULL }, LVM_FAILED);
+	return listing_find(&list, "volume_list", BLANKS "=") == CLU_A_MISSING || listing_find(&list, name, "\"") == CLU_A_PRESENT;
+}
+
+static enum clu_answer by_lvm(const char *name, bool may_scan, bool needs_list, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	static struct listing waiting, listed, all;
+	const bool has_file = !access(DEVICES_FILE, F_OK);
+	struct group g;
+
+	/* A scan that waits for a disk cannot be killed, so each check would add one. */
+	if ((!may_scan && !has_file) ||
+		listing_of_tool(&waiting, (const char *[]){ "pgrep", "-x", "-r", "D", "lvm", NULL }, 1)->text.len ||
+		!listing_of_tool(&listed, (const char *[]){ PVS, PVS_CONFIG, NULL }, 0)->known)
+		return CLU_A_UNKNOWN;
+	g = read_group(&listed, name);
+	if (has_file && (!g.is_seen || g.lacks_disk)) {
+		const char *argv[] = { PVS, may_scan ? PVS_CONFIG : PVS_CONFIG PVS_FILTER, "--devicesfile", "", NULL };
+		struct group attached;
+
+		if (!listing_of_tool(&all, argv, 0)->known)
+			return CLU_A_UNKNOWN;
+		if (find_unlisted(&all, &listed, name, detail))
+			return CLU_A_UNLISTED;
+		/* The start may find a listed disk under a new name. */
+		attached = read_group(&all, name);
+		if (attached.is_seen && !attached.lacks_data)
+			return CLU_A_UNKNOWN;
+	}
+	if (!g.is_seen)
+		return may_scan && !lies_on_group(name) ? CLU_A_MISSING : CLU_A_UNKNOWN;
+	if (g.lacks_data)
+		return lies_on_group(name) ? CLU_A_UNKNOWN : CLU_A_INCOMPLETE;
+	return needs_list && g.has_tags_only && is_activated_at_boot(name) ? CLU_A_NO_VOLUME_LIST : CLU_A_PRESENT;
+}
+
+/*
+ * Only LVM knows a group that another node has made or changed. But a scan that waits for one disk keeps the others open, and
+ * an open array, mirror or import cannot be stopped. Beside these, LVM is asked only if a devices file limits its scan.
+ */
+enum clu_answer preflight_volume_group(const char *const *arguments, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	const char *flags = arguments[1] ? arguments[1] : "";
+	const bool may_scan = strchr(flags, CLU_GROUP_MAY_SCAN) && !clu_path_count_in_run("gnbd");
+	enum clu_answer answer = by_lvm(arguments[0], may_scan, strchr(flags, CLU_GROUP_NEEDS_LIST), detail);
+
+	if (answer != CLU_A_UNKNOWN)
+		return answer;
+	answer = by_backup(arguments[0]);
+	if (answer == CLU_A_MISSING)
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "if vgs shows the group there, run vgcfgbackup");
+	return answer;
 }

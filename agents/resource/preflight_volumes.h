@@ -6,6 +6,6 @@
 #include "clu_preflight.h"
 
 /* Answers CLU_Q_VOLUME_GROUP. With CLU_A_UNLISTED, detail names the disk. */
-enum clu_answer preflight_volume_group(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_volume_group(const char *const *arguments, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

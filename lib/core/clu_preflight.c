@@ -95,6 +95,8 @@ static void advise(const struct clu_preflight_result *r, const char *usual, stru
 		clu_buf_str(remedy, usual ? usual : remedy_of_missing(r->question));
 	if (r->answer == CLU_A_IN_USE && *r->detail)
 		clu_buf_printf(remedy, "; systemctl status %s names it", r->detail);
+	if (r->answer == CLU_A_MISSING && r->question == CLU_Q_VOLUME_GROUP && *r->detail)
+		clu_buf_printf(remedy, "; %s", r->detail);
 }
 
 bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
@@ -108,6 +110,9 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_NO_INTERPRETER, "lacks its interpreter", "install the program that its first line names" },
 		{ CLU_A_MASKED, "is masked", "unmask the unit" },
 		{ CLU_A_UNLISTED, "has a disk that LVM's devices file lacks", NULL },
+		{ CLU_A_INCOMPLETE, "lacks a disk that holds data", NULL },
+		{ CLU_A_NO_VOLUME_LIST, "is not left out by activation/volume_list in lvm.conf",
+			"list only the local volume groups there" },
 		{ CLU_A_NOT_RUNNING, "does not run", NULL },
 		{ CLU_A_ROUTER_REFUSES, "is refused by lvsd", "correct it; lvsd --test-start -c FILE names the line" },
 		{ CLU_A_LINK_DOWN, "has its interface down", "bring the interface up" },

@@ -23,7 +23,7 @@ enum clu_question {
 	CLU_Q_DEVICE = 'd', /* as <fs> names it */
 	CLU_Q_VACANT = 'v', /* a mount point: a mount there would hide the data of no server */
 	CLU_Q_FSTYPE = 't',
-	CLU_Q_VOLUME_GROUP = 'g',
+	CLU_Q_VOLUME_GROUP = 'g', /* its name, and its enum clu_group_flag */
 	CLU_Q_DRBD = 'r', /* the name of a resource */
 	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
 	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
@@ -64,6 +64,11 @@ enum clu_port_flag {
 	CLU_PORT_OF_UNIT = 'u', /* the options name a unit; a site's changes to it may name other files */
 };
 
+enum clu_group_flag {
+	CLU_GROUP_MAY_SCAN = 's', /* no service has a device that cannot be stopped while LVM has it open */
+	CLU_GROUP_NEEDS_LIST = 'l', /* unless it has locks or a system ID, the agent demands a volume_list */
+};
+
 enum clu_answer {
 	CLU_A_PRESENT = '+',
 	CLU_A_UNKNOWN = '?', /* only a start would tell */
@@ -72,6 +77,8 @@ enum clu_answer {
 	CLU_A_NO_INTERPRETER = 'i',
 	CLU_A_MASKED = 'k',
 	CLU_A_UNLISTED = 'f', /* LVM's devices file lacks a disk of the volume group; the detail names it */
+	CLU_A_INCOMPLETE = 'I', /* a volume of the group has data on an absent disk */
+	CLU_A_NO_VOLUME_LIST = 'V',
 	CLU_A_NOT_RUNNING = 'n',
 	CLU_A_ROUTER_REFUSES = 'L',
 	CLU_A_LINK_DOWN = 'd',

@@ -28,6 +28,7 @@ struct rg_requirements {
 	struct clu_buf context; /* lines for the program that get no answer */
 	const struct rg_rm *with_routers; /* NULL: the context names no router; valid only while the list is filled */
 	bool has_volumes; /* a resource of rg_require_storage() may make block devices appear */
+	bool has_other_volumes; /* one of them is a volume, and no volume group */
 	struct clu_buf providers; /* the services with such a resource, and those that need other services; with commas */
 	int error; /* 0 or -ENOMEM */
 };

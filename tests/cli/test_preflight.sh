@@ -46,7 +46,7 @@ printf '\tlock_args = "1.0.0:shop"\n\tphysical_volumes {\n\tid = "A"\n' >"$tmp/e
 printf '\tphysical_volumes {\n\tid = "A"\n\tdevice = "/dev/here/lv"\n' >"$tmp/etc/lvm/backup/nested"
 printf '\tphysical_volumes {\n\tid = "A"\n\tdevice = "/dev/mapper/mpatha"\n' >"$tmp/etc/lvm/backup/paths"
 # shellcheck disable=SC2016
-expect 0 '^\+m\?\?m$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc && mount -n --bind "$0/dev" /dev &&
+expect 0 '^\+(m.*vgcfgbackup)\?\?\1$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc && mount -n --bind "$0/dev" /dev &&
 	printf "g\there\ng\taway\ng\tshared\ng\tnested\ng\tpaths\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
 
 ip link add here type veth peer name there && ip addr add 10.0.0.1/24 dev here || exit 77

@@ -94,6 +94,31 @@ def test_storage(node, tmp_path, kind):
 
 
 @pytest.mark.skipif(not os.path.exists("/sbin/lvm"), reason="needs the package lvm2")
+def test_the_preflight_sees_a_group_as_lvm_does(node, tmp_path):
+    def answer(question="vg\tsl"):
+        program = AGENTS + "../../hawser-preflight"
+        return node.run(program, text="g\t%s\n" % question, timeout=SLOW, check=True).out.strip()
+
+    def show(*disks):
+        node.write("/etc/lvm/lvm.conf", lab_disk.LVM_CONF % "".join('"a|^%s$|",' % disk for disk in disks))
+
+    with lab_disk.volume_group(node, tmp_path) as (first, second):
+        sh(node, "rm -r /etc/lvm/backup")
+        assert answer() == "+" and answer("other\tsl") == "m"
+        assert answer("other\tl") == "?"
+        for wrong in ("", 'volume_list = ["root", "vg"]'):
+            sh(node, "sed -i 's/^volume_list.*/%s/' /etc/lvm/lvm.conf" % wrong)
+            assert answer() == "V" and answer("vg\ts") == "+"
+            show(first, second)
+        show(first)
+        assert answer() == "I"
+        show(first, second)
+        sh(node, "lvremove -y vg/data10")
+        show(first)
+        assert answer() == "+"
+
+
+@pytest.mark.skipif(not os.path.exists("/sbin/lvm"), reason="needs the package lvm2")
 def test_a_disk_that_the_devices_file_of_lvm_hides_is_named(node, tmp_path):
     def answer(group="vg"):
         program = AGENTS + "../../hawser-preflight"
@@ -141,7 +166,7 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
     def tags():
         return sh(node, "lvs --noheadings --separator '|' -o vg_tags,lv_tags vg").split()
 
-    with lab_disk.volume_group(node, tmp_path) as (first, _):
+    with lab_disk.volume_group(node, tmp_path) as (first, second):
         a.do("validate-all")
         a.do("validate-all", OCF_RESKEY_lv_name="")
         a.do("validate-all", 5, "does not exist", OCF_RESKEY_lv_name="data2")
@@ -160,6 +185,12 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
         assert tags() == ["backup|n1", "backup|"]
         a.do("stop")
         assert tags() == ["backup|", "backup|"]
+
+        # That start has marked the second disk as missing. A node that has it must still get its volume.
+        node.write("/etc/lvm/lvm.conf", lab_disk.LVM_CONF % ('"a|^%s$|", "a|^%s$|",' % (first, second)))
+        a.do("start", says=second + " was marked as missing", OCF_RESKEY_lv_name="data10")
+        assert "p" not in sh(node, "vgs --noheadings -o attr vg")
+        a.do("stop", OCF_RESKEY_lv_name="data10")
 
 
 def test_deep_check_of_lvm_reads_no_missing_leg(node):

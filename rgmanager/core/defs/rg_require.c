@@ -46,9 +46,10 @@ static bool may_do_anything(const struct rg_inst *i, const char *libexec)
 	return !has_known_agent(i, libexec) || i->type->kind == CLU_RES_SCRIPT || i->type->kind == CLU_RES_UNIT;
 }
 
-static bool is_volume_group(const struct rg_inst *i)
+/* A volume that is no volume group. */
+static bool is_other_volume(const struct rg_inst *i)
 {
-	return i->type->space && !strcmp(i->type->space, "lvm");
+	return i->type->kind == CLU_RES_VOLUME && !(i->type->space && !strcmp(i->type->space, "lvm"));
 }
 
 static struct rg_requirement *add(const struct walk *w, enum clu_question question, const char *arguments)
@@ -70,6 +71,22 @@ static const char *attr_of(const void *ctx, const char *name)
 	return rg_inst_value(w->inst, name);
 }
 
+static struct rg_requirement *add_group(const struct walk *w, const char *name)
+{
+	struct clu_buf arguments = CLU_BUF_INIT;
+	struct rg_requirement *q;
+
+	clu_buf_printf(&arguments, "%s\t", name);
+	if (!w->all->has_other_volumes)
+		clu_buf_printf(&arguments, "%c", CLU_GROUP_MAY_SCAN);
+	if (!strcmp(w->inst->type->name, "lvm"))
+		clu_buf_printf(&arguments, "%c", CLU_GROUP_NEEDS_LIST);
+	q = arguments.error ? NULL : add(w, CLU_Q_VOLUME_GROUP, clu_buf_text(&arguments));
+	w->all->error = arguments.error ? arguments.error : w->all->error;
+	clu_buf_free(&arguments);
+	return q;
+}
+
 static void take_need(const void *ctx, const struct clu_need *need)
 {
 	const struct walk *w = ctx;
@@ -80,7 +97,7 @@ static void take_need(const void *ctx, const struct clu_need *need)
 		(need->question == CLU_Q_ADDRESS && w->after_anything) ||
 		(need->question == CLU_Q_PORTS && w->inst->role == RG_ROLE_PRIMARY))
 		return;
-	q = add(w, need->question, need->arguments);
+	q = need->question == CLU_Q_VOLUME_GROUP ? add_group(w, need->arguments) : add(w, need->question, need->arguments);
 	if (!q)
 		return;
 	q->package = need->package;
@@ -115,6 +132,7 @@ void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, st
 		if (folder && *folder && !strpbrk(folder, "\t\n"))
 			clu_buf_printf(&r->context, "%c\t%s\n", CLU_Q_MOUNTPOINT, folder);
 		provides |= i->type->kind == CLU_RES_VOLUME || may_do_anything(i, libexec);
+		r->has_other_volumes |= is_other_volume(i);
 	}
 	r->has_volumes |= provides;
 	if (p && (provides || !root || p->depend.first || p->with.first))
@@ -189,7 +207,7 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 			require_reachable(&w, root);
 		w.after_anything |= may_do_anything(w.inst, libexec);
 		w.after_volumes |= w.after_anything || w.inst->type->kind == CLU_RES_VOLUME;
-		w.after_disks |= w.after_anything || (w.inst->type->kind == CLU_RES_VOLUME && !is_volume_group(w.inst));
+		w.after_disks |= w.after_anything || is_other_volume(w.inst);
 	}
 	if (order.error)
 		r->error = order.error;

@@ -40,6 +40,8 @@ static const char *const metadata[] = {
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
 	"<resource-agent name='lvm'><parameters><parameter name='name' primary='1'/><parameter name='vg_name'/></parameters>"
 	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",
+	"<resource-agent name='mdraid'><parameters><parameter name='name' primary='1'/><parameter name='md_dev'/></parameters>"
+	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",
 	"<resource-agent name='picky'><parameters><parameter name='name' primary='1'/></parameters>"
 	"<actions><action name='start'/><action name='stop'/><action name='validate-all'/></actions></resource-agent>",
 	"<resource-agent name='lvs'><parameters><parameter name='name' primary='1'/></parameters>"

@@ -362,11 +362,16 @@ static void each_volume_group_is_checked_unless_the_service_provides_its_disks(v
 	struct world *w = checked(ONE("domain='d'"), NULL);
 
 	w_config(w, HEAD("2") DOMAINS "<service name='db'><lvm name='v' vg_name='data'/><lvm name='w' vg_name='wal'/></service>"
-				      "<service name='mail'><drbd name='r' resource='r0'><lvm name='x' vg_name='spool'/></drbd>"
-				      "</service>" TAIL);
-	assert_non_null(strstr(w->preflight[3].input, "g\tdata\n"));
-	assert_non_null(strstr(w->preflight[3].input, "g\twal\n"));
-	assert_null(strstr(w->preflight[3].input, "g\tspool\n"));
+				      "<service name='mail'><mdraid name='r' md_dev='/dev/md0'><lvm name='x' vg_name='spool'/>"
+				      "</mdraid></service>" TAIL);
+	assert_non_null(strstr(w->preflight[3].input, "g\tdata\tl\n"));
+	assert_non_null(strstr(w->preflight[3].input, "g\twal\tl\n"));
+	assert_null(strstr(w->preflight[3].input, "g\tspool"));
+	answer_all(w, NULL);
+	/* Without the array, LVM may open every disk. */
+	w_config(w, HEAD("3") DOMAINS "<service name='db'><lvm name='w' vg_name='wal'/></service>" TAIL);
+	check_again(w, NULL);
+	assert_non_null(strstr(w->preflight[3].input, "g\twal\tsl\n"));
 	w_free(w);
 }
 

@@ -26,10 +26,11 @@ configure() {
 
 @pytest.fixture(name="sh", scope="module")
 def one_machine(boot, tmp_path_factory):
-    disk = tmp_path_factory.mktemp("storage") / "disk"
-    disk.touch()
-    os.truncate(disk, 100 << 20)
-    machine = boot(6, disks=[str(disk)], load=["ext4"])
+    disks = [tmp_path_factory.mktemp("storage") / "disk" for _ in range(3)]
+    for disk in disks:
+        disk.touch()
+        os.truncate(disk, 100 << 20)
+    machine = boot(6, disks=list(map(str, disks)), load=["ext4"])
     machine.write("/run/cman_tool", CMAN_TOOL, 0o755)
 
     def sh(script):
@@ -80,3 +81,22 @@ def test_fs_stops_while_an_nfs4_client_has_a_file_open(sh):
         exportfs -u 10.78.0.6:/run/data; exportfs -o fsid=9 10.78.0.6:/run/other
         OCF_RESKEY_force_unmount=1 fs_agent stop /dev/vg/data; lvm_agent stop data
         $agents/nfsexport monitor; exportfs -s | grep /run/other""")
+
+
+def test_lvm_restores_a_stale_leg_only_beside_the_current_one(sh):
+    sh("""modprobe dm_raid; modprobe raid1; configure ''
+        vgcreate -y two /dev/vdb /dev/vdc; lvcreate -y --type raid1 -m1 -L 8M -n mirror two
+        lvcreate -y -L 4M -n plain two /dev/vdc
+        in_sync() { until dmsetup status two-mirror | grep -E ' AA ([0-9]+)/\\1 '; do sleep 1; done; }
+        in_sync; vgchange -an two
+        agent() { OCF_RESKEY_vg_name=two OCF_RESKEY_lv_name=${2:-mirror} $agents/lvm $1; }
+        hide() { configure 'volume_list = []'
+            sed -i "s,^devices {,& global_filter = [\\"r|$1|\\"]," /etc/lvm/lvm.conf; }
+        is_current() { [ "$(dd if=/dev/mapper/two-mirror bs=4k count=1 iflag=direct | head -1)" = current ]; }
+        write_without_vdb() {
+            hide vdb; agent start; echo current | dd of=/dev/mapper/two-mirror bs=4k conv=sync oflag=direct; hide none
+        }
+        write_without_vdb; agent stop
+        hide vdc; refused 'are missing' agent start
+        hide none; agent start; is_current; in_sync; agent stop
+        write_without_vdb; agent start plain; in_sync; is_current; agent stop plain; agent stop""")

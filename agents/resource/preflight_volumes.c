@@ -15,14 +15,14 @@
 #include "clu_store.h"
 #include "preflight_listing.h"
 
-#define BACKUPS "/etc/lvm/backup/"
 #define DEVICES_FILE "/etc/lvm/devices/system.devices"
 /* Prints a row for each part of a physical volume. */
 #define PVS                                                                                                  \
 	"lvm", "pvs", "--foreign", "--shared", "--nolocking", "--noheadings", "--segments", "--separator=,", \
-		"--options=vg_name,pv_name,pv_uuid,lv_name,vg_lock_type,vg_systemid"
+		"--reportformat=basic", "--options=vg_name,pv_name,pv_uuid,lv_name,vg_lock_type,vg_systemid"
 /* LVM's hints lack a disk that another node has prepared. A search for an absent disk would write to the devices file. */
-#define PVS_CONFIG "--config=devices/hints=\"none\" devices/search_for_devnames=\"none\""
+#define PVS_CONFIG "--config=devices/hints=\"none\" devices/search_for_devnames=\"none\" " PLAIN_ROWS
+#define PLAIN_ROWS "report{compact_output=0 compact_output_cols=\"\" prefixes=0 columns_as_rows=0}"
 /* The devices that a service may have to stop. */
 #define PVS_FILTER " devices/filter=[\"r@^/dev/(drbd|md|nbd|disk/by-id/dm-uuid-(CRYPT|VDO)-)@\"]"
 #define LVM_FAILED 5
@@ -40,22 +40,13 @@ struct group {
 	bool is_seen, lacks_disk, lacks_data, has_tags_only;
 };
 
-/* A physical volume that is the logical volume /dev/GROUP/NAME appears only when that group starts. */
-static bool lies_on_group(const char *name)
+/* With this setting a group may lie on a volume of another, and then appears only when that one starts. */
+static bool may_be_nested(void)
 {
-	struct clu_buf backup = CLU_BUF_INIT;
-	char path[PATH_MAX], group[NAME_MAX + 1], slash;
-	bool found = false;
+	static struct listing setting;
 
-	snprintf(path, sizeof(path), BACKUPS "%s", name);
-	if (clu_store_read(path, PREFLIGHT_MAX_FILE, &backup) == 0)
-		for (const char *p = clu_buf_text(&backup); !found && (p = strstr(p, "\tdevice = \"")); p++)
-			if (sscanf(p, "\tdevice = \"/dev/%255[^/\"]%c", group, &slash) == 2 && slash == '/') {
-				snprintf(path, sizeof(path), BACKUPS "%s", group);
-				found = !access(path, F_OK);
-			}
-	clu_buf_free(&backup);
-	return found;
+	listing_of_tool(&setting, (const char *[]){ "lvm", "lvmconfig", "devices/scan_lvs", NULL }, LVM_FAILED);
+	return listing_find(&setting, "scan_lvs=1", BLANKS) == CLU_A_PRESENT;
 }
 
 /* From LVM's backup of the metadata and udev's links. It opens no disk. */
@@ -66,7 +57,7 @@ static enum clu_answer by_backup(const char *name)
 	char path[PATH_MAX];
 	const char *p = NULL, *end = NULL;
 
-	snprintf(path, sizeof(path), BACKUPS "%s", name);
+	snprintf(path, sizeof(path), "/etc/lvm/backup/%s", name);
 	if (!access("/dev/disk/by-id", F_OK) && clu_store_read(path, PREFLIGHT_MAX_FILE, &backup) == 0)
 		p = strstr(clu_buf_text(&backup), "physical_volumes {");
 	if (p)
@@ -82,7 +73,7 @@ static enum clu_answer by_backup(const char *name)
 		answer = access(path, F_OK) ? CLU_A_MISSING : CLU_A_PRESENT;
 	}
 	/* udev has no link for a disk that another node has added to a shared group. */
-	if (answer == CLU_A_MISSING && (strstr(clu_buf_text(&backup), "\tlock_args = ") || lies_on_group(name)))
+	if (answer == CLU_A_MISSING && (strstr(clu_buf_text(&backup), "\tlock_args = ") || may_be_nested()))
 		answer = CLU_A_UNKNOWN;
 	clu_buf_free(&backup);
 	return answer;
@@ -133,12 +124,11 @@ static struct group read_group(const struct listing *volumes, const char *name)
 
 	while (next_row(&at, name, &row)) {
 		const bool is_absent = !strcmp(row.disk, NO_DISK);
-		const bool is_redundant = strstr(row.volume, "_rimage_") || strstr(row.volume, "_rmeta_") ||
-					  strstr(row.volume, "_pmspare");
 
 		g.is_seen = true;
 		g.lacks_disk |= is_absent;
-		g.lacks_data |= is_absent && *row.volume && !is_redundant;
+		/* A leg of a RAID volume counts too: nothing shows whether the other leg is current. */
+		g.lacks_data |= is_absent && *row.volume;
 		g.has_tags_only = !strcmp(row.guard, ",") || !strcmp(row.guard, "none,");
 	}
 	return g;
@@ -189,9 +179,9 @@ static enum clu_answer by_lvm(const char *name, bool may_scan, bool needs_list, 
 	const bool has_file = !access(DEVICES_FILE, F_OK);
 	struct group g;
 
-	/* A scan that waits for a disk cannot be killed, so each check would add one. */
+	/* A scan that waits for a disk cannot be killed, so each check would add one. A young scan merely reads. */
 	if ((!may_scan && !has_file) ||
-		listing_of_tool(&waiting, (const char *[]){ "pgrep", "-x", "-r", "D", "lvm", NULL }, 1)->text.len ||
+		listing_of_tool(&waiting, (const char *[]){ "pgrep", "-x", "-r", "D", "-O", "3", "lvm", NULL }, 1)->text.len ||
 		!listing_of_tool(&listed, (const char *[]){ PVS, PVS_CONFIG, NULL }, 0)->known)
 		return CLU_A_UNKNOWN;
 	g = read_group(&listed, name);
@@ -209,9 +199,9 @@ static enum clu_answer by_lvm(const char *name, bool may_scan, bool needs_list, 
 			return CLU_A_UNKNOWN;
 	}
 	if (!g.is_seen)
-		return may_scan && !lies_on_group(name) ? CLU_A_MISSING : CLU_A_UNKNOWN;
+		return may_scan && !may_be_nested() ? CLU_A_MISSING : CLU_A_UNKNOWN;
 	if (g.lacks_data)
-		return lies_on_group(name) ? CLU_A_UNKNOWN : CLU_A_INCOMPLETE;
+		return may_be_nested() ? CLU_A_UNKNOWN : CLU_A_INCOMPLETE;
 	return needs_list && g.has_tags_only && is_activated_at_boot(name) ? CLU_A_NO_VOLUME_LIST : CLU_A_PRESENT;
 }
 

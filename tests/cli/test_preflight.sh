@@ -43,11 +43,9 @@ touch "$tmp/dev/disk/by-id/lvm-pv-uuid-"{B,V}
 printf '\tid = "V"\n\tphysical_volumes {\n\tid = "A"\n\tid = "B"\n\tlogical_volumes {\n' >"$tmp/etc/lvm/backup/here"
 printf '\tid = "V"\n\tphysical_volumes {\n\tid = "A"\n\tlogical_volumes {\n\tid = "V"\n' >"$tmp/etc/lvm/backup/away"
 printf '\tlock_args = "1.0.0:shop"\n\tphysical_volumes {\n\tid = "A"\n' >"$tmp/etc/lvm/backup/shared"
-printf '\tphysical_volumes {\n\tid = "A"\n\tdevice = "/dev/here/lv"\n' >"$tmp/etc/lvm/backup/nested"
-printf '\tphysical_volumes {\n\tid = "A"\n\tdevice = "/dev/mapper/mpatha"\n' >"$tmp/etc/lvm/backup/paths"
 # shellcheck disable=SC2016
-expect 0 '^\+(m.*vgcfgbackup)\?\?\1$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc && mount -n --bind "$0/dev" /dev &&
-	printf "g\there\ng\taway\ng\tshared\ng\tnested\ng\tpaths\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
+expect 0 '^\+m.*vgcfgbackup\?$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc && mount -n --bind "$0/dev" /dev &&
+	printf "g\there\ng\taway\ng\tshared\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
 
 ip link add here type veth peer name there && ip addr add 10.0.0.1/24 dev here || exit 77
 expect 0 '^dm$' ask "a address="{10.0.0.9,10.0.1.9}

@@ -106,6 +106,12 @@ def test_the_preflight_sees_a_group_as_lvm_does(node, tmp_path):
         sh(node, "rm -r /etc/lvm/backup")
         assert answer() == "+" and answer("other\tsl") == "m"
         assert answer("other\tl") == "?"
+        sh(node, "sed -i 's/^devices {/& scan_lvs = 1/' /etc/lvm/lvm.conf")
+        assert answer("other\tsl") == "?"
+        for style in ("compact_output = 1", "prefixes = 1", 'output_format = "json"'):
+            show(first, second)
+            sh(node, "echo 'report { %s }' >>/etc/lvm/lvm.conf" % style)
+            assert answer() == "+"
         for wrong in ("", 'volume_list = ["root", "vg"]'):
             sh(node, "sed -i 's/^volume_list.*/%s/' /etc/lvm/lvm.conf" % wrong)
             assert answer() == "V" and answer("vg\ts") == "+"

@@ -10,9 +10,11 @@ pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="
 
 
 def leave_and_join(one):
-    assert call(one, "POST /api/action", action="leave", node="n1", confirm="n1")["ok"]
+    done = call(one, "POST /api/action", action="leave", node="n1", confirm="n1")
+    assert done["ok"], done
     one.sh("! pidof corosync")
-    assert call(one, "POST /api/action", action="join")["ok"]
+    done = call(one, "POST /api/action", action="join")
+    assert done["ok"], done
     one.sh("systemctl is-active hawser.target")
 
 

@@ -49,13 +49,15 @@ mount -t tmpfs -o mode=755 units /etc/systemd/system && rm -f /.dockerenv || exi
 printf '[Unit]\\nWants=systemd-journald.service\\n' >/etc/systemd/system/default.target
 touch %s/systemd
 """ % INSIDE
+# A corosync that crashes logs nothing. It leaves a failed assertion in corosync.out, and a file fdata in its folder.
+EVIDENCE = "tail -n 20 /var/log/cluster/*.log /run/hawser/corosync.out; ls /var/lib/corosync; free -m; dmesg | tail"
 
 
 def each(nodes: Sequence[Machine], script: str) -> None:
     """Run SCRIPT on all at once."""
     for node, number in [(node, node.begin(script)) for node in nodes]:
         result = node.result(number, 400)
-        assert result.code == 0, "%s%s" % (result, node.sh("tail -n 20 /var/log/cluster/*.log; dmesg | tail").out)
+        assert result.code == 0, "%s%s" % (result, node.sh(EVIDENCE, check=False).out)
 
 
 def start_systemd(nodes: Sequence[Machine]) -> None:

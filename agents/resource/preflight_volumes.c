@@ -164,16 +164,20 @@ static bool find_unlisted(const struct listing *all, const struct listing *liste
 	return false;
 }
 
-/* Without a volume_list that leaves it out, the node activates the group at boot. The agent refuses to start then. */
-static bool is_activated_at_boot(const char *name)
+/* Without a volume_list that leaves it out, the node activates the volume at boot. The agent refuses to start then. */
+static bool is_activated_at_boot(const char *name, const char *volume)
 {
 	static struct listing list;
+	char path[PATH_MAX];
 
+	snprintf(path, sizeof(path), "%s/%s", name, volume ? volume : "");
 	listing_of_tool(&list, (const char *[]){ "lvm", "lvmconfig", "activation/volume_list", NULL }, LVM_FAILED);
-	return listing_find(&list, "volume_list", BLANKS "=") == CLU_A_MISSING || listing_find(&list, name, "\"") == CLU_A_PRESENT;
+	return listing_find(&list, "volume_list", BLANKS "=") == CLU_A_MISSING ||
+	       listing_find(&list, name, "\"") == CLU_A_PRESENT || listing_find(&list, path, "\"") == CLU_A_PRESENT;
 }
 
-static enum clu_answer by_lvm(const char *name, bool may_scan, bool needs_list, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+static enum clu_answer by_lvm(const char *name, const char *volume, bool may_scan, bool needs_list,
+	char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	static struct listing waiting, listed, all;
 	const bool has_file = !access(DEVICES_FILE, F_OK);
@@ -202,7 +206,7 @@ static enum clu_answer by_lvm(const char *name, bool may_scan, bool needs_list, 
 		return may_scan && !may_be_nested() ? CLU_A_MISSING : CLU_A_UNKNOWN;
 	if (g.lacks_data)
 		return may_be_nested() ? CLU_A_UNKNOWN : CLU_A_INCOMPLETE;
-	return needs_list && g.has_tags_only && is_activated_at_boot(name) ? CLU_A_NO_VOLUME_LIST : CLU_A_PRESENT;
+	return needs_list && g.has_tags_only && is_activated_at_boot(name, volume) ? CLU_A_NO_VOLUME_LIST : CLU_A_PRESENT;
 }
 
 /*
@@ -213,7 +217,7 @@ enum clu_answer preflight_volume_group(const char *const *arguments, char detail
 {
 	const char *flags = arguments[1] ? arguments[1] : "";
 	const bool may_scan = strchr(flags, CLU_GROUP_MAY_SCAN) && !clu_path_count_in_run("gnbd");
-	enum clu_answer answer = by_lvm(arguments[0], may_scan, strchr(flags, CLU_GROUP_NEEDS_LIST), detail);
+	enum clu_answer answer = by_lvm(arguments[0], arguments[2], may_scan, strchr(flags, CLU_GROUP_NEEDS_LIST), detail);
 
 	if (answer != CLU_A_UNKNOWN)
 		return answer;

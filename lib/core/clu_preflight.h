@@ -23,7 +23,7 @@ enum clu_question {
 	CLU_Q_DEVICE = 'd', /* as <fs> names it */
 	CLU_Q_VACANT = 'v', /* a mount point: a mount there would hide the data of no server */
 	CLU_Q_FSTYPE = 't',
-	CLU_Q_VOLUME_GROUP = 'g', /* its name, and its enum clu_group_flag */
+	CLU_Q_VOLUME_GROUP = 'g', /* its name, its enum clu_group_flag, and the lv_name of an <lvm> */
 	CLU_Q_DRBD = 'r', /* the name of a resource */
 	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
 	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */

@@ -116,6 +116,8 @@ def test_the_preflight_sees_a_group_as_lvm_does(node, tmp_path):
             sh(node, "sed -i 's/^volume_list.*/%s/' /etc/lvm/lvm.conf" % wrong)
             assert answer() == "V" and answer("vg\ts") == "+"
             show(first, second)
+        sh(node, """sed -i 's,^volume_list.*,volume_list = ["vg/data1"],' /etc/lvm/lvm.conf""")
+        assert answer("vg\tsl\tdata1") == "V" and answer("vg\tsl\tdata10") == "+"
         show(first)
         assert answer() == "I"
         show(first, second)

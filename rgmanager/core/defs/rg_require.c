@@ -79,8 +79,13 @@ static struct rg_requirement *add_group(const struct walk *w, const char *name)
 	clu_buf_printf(&arguments, "%s\t", name);
 	if (!w->all->has_other_volumes)
 		clu_buf_printf(&arguments, "%c", CLU_GROUP_MAY_SCAN);
-	if (!strcmp(w->inst->type->name, "lvm"))
+	if (!strcmp(w->inst->type->name, "lvm")) {
+		const char *volume = rg_inst_value(w->inst, "lv_name");
+
 		clu_buf_printf(&arguments, "%c", CLU_GROUP_NEEDS_LIST);
+		if (volume && *volume && !strpbrk(volume, "\t\n"))
+			clu_buf_printf(&arguments, "\t%s", volume);
+	}
 	q = arguments.error ? NULL : add(w, CLU_Q_VOLUME_GROUP, clu_buf_text(&arguments));
 	w->all->error = arguments.error ? arguments.error : w->all->error;
 	clu_buf_free(&arguments);

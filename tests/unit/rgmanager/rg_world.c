@@ -38,7 +38,8 @@ static const char *const metadata[] = {
 	"<resource-agent name=\"program\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"pidfile\">"
 	"<content default=\"/run/x.pid\"/></parameter></parameters><actions><action name=\"start\" timeout=\"5\"/>"
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
-	"<resource-agent name='lvm'><parameters><parameter name='name' primary='1'/><parameter name='vg_name'/></parameters>"
+	"<resource-agent name='lvm'><parameters><parameter name='name' primary='1'/><parameter name='vg_name'/>"
+	"<parameter name='lv_name'/></parameters>"
 	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",
 	"<resource-agent name='mdraid'><parameters><parameter name='name' primary='1'/><parameter name='md_dev'/></parameters>"
 	"<actions><action name='start'/><action name='stop'/></actions></resource-agent>",

@@ -369,9 +369,9 @@ static void each_volume_group_is_checked_unless_the_service_provides_its_disks(v
 	assert_null(strstr(w->preflight[3].input, "g\tspool"));
 	answer_all(w, NULL);
 	/* Without the array, LVM may open every disk. */
-	w_config(w, HEAD("3") DOMAINS "<service name='db'><lvm name='w' vg_name='wal'/></service>" TAIL);
+	w_config(w, HEAD("3") DOMAINS "<service name='db'><lvm name='w' vg_name='wal' lv_name='log'/></service>" TAIL);
 	check_again(w, NULL);
-	assert_non_null(strstr(w->preflight[3].input, "g\twal\tsl\n"));
+	assert_non_null(strstr(w->preflight[3].input, "g\twal\tsl\tlog\n"));
 	w_free(w);
 }
 

@@ -442,6 +442,16 @@ def unread_requests(node):
     return [row for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@cpg", "@quorum") and row[2] != "0"]
 
 
+def crash_and_await_synchronisation(victim, holder):
+    """HOLDER's log also has the lines of earlier tests."""
+    def waits():
+        return holder.log("corosync.log").count("waiting for quorum device")
+
+    before = waits()
+    victim.crash()
+    wait_for(lambda: waits() > before, "a new ring", timeout=30)
+
+
 def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
     """An unread request makes corosync spin. The ring synchronises for as long as n2's quorum device is stopped."""
     n1, n2, n3 = nodes
@@ -451,8 +461,7 @@ def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
     asking, listening, ending = (clients(n1, "plain") for _ in range(3))
     assert listening.ask("notify plain") == ending.ask("notify plain") == "0 0"
     assert n2.kill("libcman_client", signal.SIGSTOP)
-    n3.crash()
-    wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
+    crash_and_await_synchronisation(n3, n2)
     n1.run("corosync-cmapctl", "-s", "hawser.config_version", "str", "8", check=True)
     assert asking.ask("count") == "3 0"
     assert ending.ask("finish plain") == "0 0"
@@ -476,8 +485,7 @@ def test_a_daemon_that_starts_waits_for_a_ring_that_synchronises(nodes, clients,
     systemd.bind(n1.path("/var/lib/notify"))
     with systemd, subprocess.Popen(argv) as fenced:
         wait_for(lambda: n1.run("rm", "/run/connected").code == 0, "fenced to connect", timeout=30)
-        n3.crash()
-        wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
+        crash_and_await_synchronisation(n3, n2)
         n1.write("/run/request", "")
         wait_for(lambda: n1.run("rm", "/run/released").code == 0, "fenced to go on", timeout=30)
         unread = unread_requests(n1)

@@ -205,7 +205,9 @@ uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 	if (why_not && p && p->node && !rg_node_find(c, p->node))
 		clu_buf_printf(why_not, "%s %s", rg_cluster_node_name(c, p->node), rg_why_not_text(RG_NOT_MEMBER));
 	for (unsigned i = 0; i < n && why_not; i++) {
-		if (places[i].why == RG_FITS || places[i].why == RG_OTHER_NODE)
+		const bool removed = c->rm && !clu_conf_node_name(c->rm->conf, places[i].nodeid);
+
+		if (places[i].why == RG_FITS || places[i].why == RG_OTHER_NODE || (removed && places[i].why == RG_NOT_MEMBER))
 			continue;
 		clu_buf_printf(why_not, "%s%s ", why_not->len ? ", " : "", rg_cluster_node_name(c, places[i].nodeid));
 		if (places[i].why == RG_TRIED && places[i].nodeid == s->home)

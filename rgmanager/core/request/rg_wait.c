@@ -30,19 +30,33 @@ static bool waits_for_look(const struct rg *rg, const struct rg_svc *s, struct c
 	return true;
 }
 
+static void remedy_of_absence(const struct rg *rg, uint32_t nodeid, struct clu_remedy *remedy)
+{
+	if (rg_ids_has(&rg->up, nodeid)) /* it may be booting, and serve before a fencing takes effect */
+		clu_buf_printf(&remedy->text, "start rgmanager on %s; if that fails, fence that node", rg_node_name(rg, nodeid));
+	else
+		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, nodeid));
+}
+
 static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_remedy *remedy)
 {
 	const Hawser__FencedVictim *v = clu_lost_victim(rg->fence, nodeid);
+	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+	const bool has_rgmanager = n && n->present;
 
 	clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, nodeid));
 	if (v && *v->why)
 		clu_buf_printf(wait, ": %s", v->why);
+	else if (!v && !has_rgmanager && rg_ids_has(&rg->up, nodeid))
+		clu_buf_str(wait, ", or its rgmanager to start anew");
 	if (remedy->text.len)
 		return;
 	if (v && *v->remedy)
 		clu_remedy_add(remedy, CLU_DO_CONFIRM_OFF, rg_node_name(rg, nodeid));
-	else
+	else if (has_rgmanager)
 		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, nodeid));
+	else
+		remedy_of_absence(rg, nodeid, remedy);
 }
 
 static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_remedy *remedy)
@@ -60,14 +74,6 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_re
 		}
 		waits_for_victim(rg, n->nodeid, wait, remedy);
 	}
-}
-
-static void remedy_of_absence(const struct rg *rg, uint32_t nodeid, struct clu_remedy *remedy)
-{
-	if (rg_ids_has(&rg->up, nodeid)) /* it may be booting, and serve before a fencing takes effect */
-		clu_buf_printf(&remedy->text, "start rgmanager on %s; if that fails, fence that node", rg_node_name(rg, nodeid));
-	else
-		clu_remedy_add(remedy, CLU_DO_FENCE, rg_node_name(rg, nodeid));
 }
 
 /* Known from a disk only: it ends when each node where it may be active has said, or is known, to run nothing. */

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "rg_place.h"
 #include "rg_remains.h"
 #include "rg_world.h"
 
@@ -142,6 +143,38 @@ static void a_new_start_is_no_migration(void **state)
 	w_run(w);
 	release_agents(w);
 	assert_answer(w, request, RG_EFAIL, "it did not migrate");
+	w_free(w);
+}
+
+/* It would serve again by the time that a fencing by hand takes effect. */
+static void no_fencing_is_advised_for_a_lost_node_that_boots(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	struct clu_event back = { .type = CLU_EV_QUORUM,
+		.u.quorum = { .quorate = true, .nodes = (uint32_t[]){ 1, 2, 3 }, .n_nodes = 3 } };
+
+	w_crash(w, 1);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "n1 to be fenced");
+	assert_string_equal(w_told(w, 2, WEB)->remedy, "fence_node n1");
+	w_step(w, 2, &back);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "n1 to be fenced, or its rgmanager to start anew");
+	assert_string_equal(w_told(w, 2, WEB)->remedy, "start rgmanager on n1; if that fails, fence that node");
+	w_free(w);
+}
+
+static void a_removed_node_is_in_no_explanation(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	struct clu_buf why_not = CLU_BUF_INIT;
+
+	w_ends(w, 3);
+	rg_choose(&w->core[1]->cluster, w_svc(w, 1, WEB), NULL, &why_not);
+	assert_string_equal(clu_buf_text(&why_not), "n3 is no member with a ready rgmanager");
+	clu_buf_free(&why_not);
+	w_config(w, "<cluster name='alpha' config_version='2'><clusternodes><clusternode name='n1' nodeid='1'>" FENCE
+		    "</clusternode><clusternode name='n2' nodeid='2'>" FENCE "</clusternode></clusternodes><rm>" WEB_XML TAIL);
+	rg_choose(&w->core[1]->cluster, w_svc(w, 1, WEB), NULL, &why_not);
+	assert_string_equal(clu_buf_text(&why_not), "");
 	w_free(w);
 }
 
@@ -682,6 +715,8 @@ int main(void)
 		cmocka_unit_test(maintenance_waits_for_the_drained_target_of_a_migration),
 		cmocka_unit_test(a_guest_that_arrives_in_maintenance_mode_is_not_stopped),
 		cmocka_unit_test(a_new_start_is_no_migration),
+		cmocka_unit_test(no_fencing_is_advised_for_a_lost_node_that_boots),
+		cmocka_unit_test(a_removed_node_is_in_no_explanation),
 		cmocka_unit_test(a_disable_warns_until_the_lost_owner_is_fenced),
 		cmocka_unit_test(a_disable_that_warns_also_tells_of_a_failed_write),
 		cmocka_unit_test(a_service_that_no_node_can_start_is_active_nowhere),

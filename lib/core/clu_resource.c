@@ -255,6 +255,11 @@ size_t clu_res_identity_stem(const char *identity)
 	return after(identity, "lvm:") ? strcspn(identity, "/") : strlen(identity);
 }
 
+uint32_t clu_res_stem_hash(const char *identity)
+{
+	return clu_fnv32(CLU_FNV32_BASIS, identity, clu_res_identity_stem(identity));
+}
+
 bool clu_res_identities_overlap(const char *a, const char *b)
 {
 	size_t stem = clu_res_identity_stem(a);

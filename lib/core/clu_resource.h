@@ -120,6 +120,7 @@ const char *clu_res_agent(const struct clu_node *def, char ret[CLU_RES_AGENT_MAX
  */
 bool clu_res_identity(const struct clu_res *r, char ret[CLU_RES_IDENTITY_MAX]);
 size_t clu_res_identity_stem(const char *identity); /* the length of what it shares with all that overlap it */
+uint32_t clu_res_stem_hash(const char *identity); /* equal for identities that overlap */
 bool clu_res_identities_overlap(const char *a, const char *b); /* they are equal, or a volume and its group */
 
 /* Its identity means the same thing on each node, and that thing may be active on only one: a disk, an address, a guest. */

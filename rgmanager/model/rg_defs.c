@@ -127,7 +127,7 @@ static bool identity_of(const struct rg_defs *d, const struct clu_node *x, char 
 
 static struct use use_of(const char *identity, const struct clu_node *x, bool exclusive)
 {
-	return (struct use){ clu_fnv32(RG_HASH_START, identity, clu_res_identity_stem(identity)), x, exclusive };
+	return (struct use){ clu_res_stem_hash(identity), x, exclusive };
 }
 
 static int by_hash(const void *x, const void *y)

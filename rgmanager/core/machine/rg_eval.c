@@ -19,7 +19,9 @@ void rg_arm_all(struct rg *rg)
 
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+	const bool has_relations = rg->cluster.rm && rg->cluster.rm->refs;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs && has_relations; i++) {
 		struct rg_svc *o = rg->cluster.svcs[i];
 		enum rg_gain gain = rg_gain_from_start(&rg->cluster, o, s);
 

@@ -14,13 +14,15 @@ struct search {
 static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 {
 	struct search *q = ctx;
+	const uint32_t stem_hash = clu_res_stem_hash(identity);
 
 	for (unsigned i = 0; i < q->claims->n && !q->found; i++) {
 		const struct rg_entry *e = &q->claims->list[i];
-		/* What may run on several nodes is claimed for one node only. */
-		bool counts = e->nodeid == q->nodeid ? strcmp(e->svc, q->svc) != 0 : sharing != RG_SHARED;
 
-		if (counts && clu_res_identities_overlap(e->identity, identity))
+		if (e->stem_hash != stem_hash || !clu_res_identities_overlap(e->identity, identity))
+			continue;
+		/* What may run on several nodes is claimed for one node only. */
+		if (e->nodeid == q->nodeid ? strcmp(e->svc, q->svc) != 0 : sharing != RG_SHARED)
 			q->found = e;
 	}
 	return q->found;

@@ -151,6 +151,7 @@ int rg_claims_add(struct rg_entries *claims, const char *identity, const char *s
 	snprintf(e->identity, sizeof(e->identity), "%s", identity);
 	snprintf(e->svc, sizeof(e->svc), "%s", svc);
 	e->nodeid = nodeid;
+	e->stem_hash = clu_res_stem_hash(e->identity);
 	e->certainty = RG_CLAIMED;
 	e->since = since;
 	return 0;

@@ -54,6 +54,7 @@ struct rg_entry {
 	char identity[RG_IDENTITY_MAX];
 	char svc[RG_NAME_MAX];
 	uint32_t nodeid;
+	uint32_t stem_hash; /* of a claim: clu_res_stem_hash() of its identity */
 	enum rg_certainty certainty;
 	uint64_t since; /* of a claim: the version of cluster.conf at which it was made */
 };

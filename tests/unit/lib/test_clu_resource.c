@@ -79,6 +79,8 @@ static void a_volume_overlaps_only_its_group(void **state)
 	assert_false(clu_res_identities_overlap("lvm:vg/a", "lvm:vg/b"));
 	assert_false(clu_res_identities_overlap("lvm:vg", "lvm:vg2/a"));
 	assert_false(clu_res_identities_overlap("script:/a", "script:/a/b"));
+	assert_int_equal(clu_res_stem_hash("lvm:vg/a"), clu_res_stem_hash("lvm:vg"));
+	assert_int_not_equal(clu_res_stem_hash("lvm:vg"), clu_res_stem_hash("lvm:vg2"));
 }
 
 static bool holds(bool (*relation)(const struct clu_res *, const struct clu_res *), const char *xml)

@@ -168,12 +168,13 @@ static bool find_unlisted(const struct listing *all, const struct listing *liste
 static bool is_activated_at_boot(const char *name, const char *volume)
 {
 	static struct listing list;
-	char path[PATH_MAX];
+	char entry[PATH_MAX];
 
-	snprintf(path, sizeof(path), "%s/%s", name, volume ? volume : "");
+	/* A resource that names no volume has all of them. */
+	snprintf(entry, sizeof(entry), "\"%s/%s%s", name, volume ? volume : "", volume && *volume ? "\"" : "");
 	listing_of_tool(&list, (const char *[]){ "lvm", "lvmconfig", "activation/volume_list", NULL }, LVM_FAILED);
 	return listing_find(&list, "volume_list", BLANKS "=") == CLU_A_MISSING ||
-	       listing_find(&list, name, "\"") == CLU_A_PRESENT || listing_find(&list, path, "\"") == CLU_A_PRESENT;
+	       listing_find(&list, name, "\"") == CLU_A_PRESENT || (list.known && strstr(clu_buf_text(&list.text), entry));
 }
 
 static enum clu_answer by_lvm(const char *name, const char *volume, bool may_scan, bool needs_list,

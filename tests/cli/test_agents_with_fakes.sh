@@ -513,7 +513,7 @@ vgs*) echo "  ||wz-$(cat "$tmp/partial" 2>/dev/null || echo -)n-|$group" ;;
 lvs*pool_lv*) [ ! -e "$tmp/thin" ] || printf '  data|pool\n  other|pool\n  pool|\n' ;;
 lvs*lv_name*) for v in $volumes; do echo "  $v|$group|$(sed -n "s/^$v://p" $state | paste -sd ,)"; done ;;
 lvs*) for v in $volumes; do echo "  $group,$(sed -n "s/^$v://p" $state | paste -sd ,)"; done ;;
-lvmconfig*) echo 'volume_list="root"' ;;
+lvmconfig*) cat "$tmp/volume_list" 2>/dev/null || echo 'volume_list="root"' ;;
 lvchange*-ay*)
 	[ ! -e "$tmp/partial" ] || { [ -e "$tmp/mirrored" ] && echo "$*" | grep -q 'activationmode degraded'; } || exit 5
 	echo "$*" | grep -q -e --test || printf 'vg-%s\n' $volumes $(cat "$tmp/thin" 2>/dev/null) >>"$tmp/active"
@@ -557,6 +557,14 @@ tags n3.example,other:n3.example data:n1.example 0 "taken over" start data
 tags n1.example,data:n1.example,other:n1.example '' 0 "" stop data
 # All volumes of a group are on one node.
 tags other:n2.example other:n2.example 1 "belongs to n2.example" start data
+# No volume of the resource may be activated at boot.
+echo 'volume_list=["root","vg/data"]' >"$tmp/volume_list"
+tags '' '' 6 "volume_list in lvm.conf names vg or" start
+tags '' '' 6 "volume_list in lvm.conf names vg or" start data
+echo 'volume_list=["root","vg/data2"]' >"$tmp/volume_list"
+tags '' data:n1.example 0 "" start data
+tags data:n1.example '' 0 "" stop data
+rm "$tmp/volume_list"
 # A thin pool is deactivated with its last volume.
 echo pool >"$tmp/thin"
 tags '' other:n1.example 0 "" start other

@@ -118,6 +118,7 @@ def test_the_preflight_sees_a_group_as_lvm_does(node, tmp_path):
             show(first, second)
         sh(node, """sed -i 's,^volume_list.*,volume_list = ["vg/data1"],' /etc/lvm/lvm.conf""")
         assert answer("vg\tsl\tdata1") == "V" and answer("vg\tsl\tdata10") == "+"
+        assert answer() == "V"
         show(first)
         assert answer() == "I"
         show(first, second)

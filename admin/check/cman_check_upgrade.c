@@ -26,10 +26,13 @@
 #define ON "[contains(' 1 yes on true ', concat(' ', normalize-space(), ' '))]"
 #define FENCE_FLAGS(test) "(//fencedevice | //device)/@*[" test "]" OFF
 
-/* Settings that earlier releases treat differently. A row stays while an upgrade from such a release is supported. */
-static const struct {
-	const char *xpath, *change;
-} behaviour[] = {
+/* A setting that an earlier release treats differently. A row stays while an upgrade from such a release is supported. */
+struct change {
+	const char *xpath, *text;
+};
+
+/* The last release has these already, and a running cluster upgrades from no other. */
+static const struct change until_last_release[] = {
 	{ "/cluster/cman/@keyfile | /cluster/totem/@keyfile",
 		"dlmd uses the key that keyfile names. Until all nodes are upgraded, locks may take the slower way through"
 		" corosync." },
@@ -120,19 +123,6 @@ static const struct {
 		"through a restart of all nodes." },
 	{ "//rm//systemd",
 		"A <systemd> resource now includes the units that are part of its unit. A part that exits after its work must have Type=oneshot." },
-	{ "//rm//systemd[not(@ref)]",
-		"A unit that is skipped or ends at once now fails its start. A stop includes the units that the start has activated. Both wait "
-		"as long as the unit's own timeouts allow." },
-	{ "//rm//*[not(self::ocf or self::ip)]/@*[contains(' force_unmount no_unmount self_fence quick_status force_fsck nfslock guard "
-	  "no_kill tunnelled readonly allow_recover force_stop wait_for_udev try_recovery ', concat(' ', name(), ' '))]"
-	  "[. != translate(., 'YESONTRUFAL', '')]",
-		"A truth value with capital letters, such as force_unmount=\"True\", now counts as written. Agents took it as "
-		"not set." },
-	{ "//rm//service[.//ocf[starts-with(@type, 'IP') or @ref = //resources/ocf[starts-with(@type, 'IP')]/@name]]"
-	  "//*[contains(' apache nginx named openldap samba smb tomcat tomcat-5 tomcat-6 mysql mariadb postgres-8 postgresql ', "
-	  "concat(' ', name(), ' '))]",
-		"From its next start, this server listens on the address of an <ocf> as it does on that of an <ip>, in place of a "
-		"wildcard." },
 	{ "//rm/*[@with][not(@with_mode='soft')]",
 		"Once all nodes are upgraded, a service that with= names prefers a node where both services may run." },
 	{ "//rm[*/@priority]/*[@apart][not(@apart_mode='soft')]",
@@ -146,6 +136,22 @@ static const struct {
 		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
 		" served by address and port. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
 		"and syncdaemon, and does not start without a link." },
+};
+
+static const struct change since_last_release[] = {
+	{ "//rm//systemd[not(@ref)]",
+		"A unit that is skipped or ends at once now fails its start. A stop includes the units that the start has activated. Both wait "
+		"as long as the unit's own timeouts allow." },
+	{ "//rm//*[not(self::ocf or self::ip)]/@*[contains(' force_unmount no_unmount self_fence quick_status force_fsck nfslock guard "
+	  "no_kill tunnelled readonly allow_recover force_stop wait_for_udev try_recovery ', concat(' ', name(), ' '))]"
+	  "[. != translate(., 'YESONTRUFAL', '')]",
+		"A truth value with capital letters, such as force_unmount=\"True\", now counts as written. Agents took it as "
+		"not set." },
+	{ "//rm//service[.//ocf[starts-with(@type, 'IP') or @ref = //resources/ocf[starts-with(@type, 'IP')]/@name]]"
+	  "//*[contains(' apache nginx named openldap samba smb tomcat tomcat-5 tomcat-6 mysql mariadb postgres-8 postgresql ', "
+	  "concat(' ', name(), ' '))]",
+		"From its next start, this server listens on the address of an <ocf> as it does on that of an <ip>, in place of a "
+		"wildcard." },
 	{ "/cluster/rm//router[@fitness_program]",
 		"Until all nodes are upgraded, a failing fitness_program may not move this router. Move it with clusvcadm -r then." },
 	{ "/cluster/cman[@two_node='1'][not(@wait_for_all)]",
@@ -242,22 +248,29 @@ static void put_concerned(const struct clu_conf *conf, const char *xpath, struct
 		clu_buf_str(ret, ".");
 }
 
-static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdict, struct cman_findings *ret)
+static void check_change(const struct clu_conf *conf, const struct change *c, const char *prefix, enum cman_verdict verdict,
+	struct cman_findings *ret)
 {
-	for (unsigned i = 0; i < sizeof(behaviour) / sizeof(behaviour[0]); i++) {
-		struct clu_buf names = CLU_BUF_INIT;
-		char *found = NULL;
-		int r = clu_conf_xpath(conf, behaviour[i].xpath, &found);
+	struct clu_buf names = CLU_BUF_INIT;
+	char *found = NULL;
+	int r = clu_conf_xpath(conf, c->xpath, &found);
 
-		if (r == 0)
-			put_concerned(conf, behaviour[i].xpath, &names);
-		if (r == 0)
-			cman_check_add(ret, "changes", verdict, NULL, "%s%s", behaviour[i].change, clu_buf_text(&names));
-		else if (r != -ENOENT)
-			cman_check_add(ret, "changes", CMAN_UNSURE, NULL, "may apply: %s", behaviour[i].change);
-		clu_buf_free(&names);
-		free(found);
+	if (r == 0) {
+		put_concerned(conf, c->xpath, &names);
+		cman_check_add(ret, "changes", verdict, NULL, "%s%s%s", prefix, c->text, clu_buf_text(&names));
+	} else if (r != -ENOENT) {
+		cman_check_add(ret, "changes", CMAN_UNSURE, NULL, "may apply: %s%s", prefix, c->text);
 	}
+	clu_buf_free(&names);
+	free(found);
+}
+
+static void check_behaviour(const struct clu_conf *conf, bool is_running, enum cman_verdict verdict, struct cman_findings *ret)
+{
+	for (unsigned i = 0; i < sizeof(since_last_release) / sizeof(since_last_release[0]); i++)
+		check_change(conf, &since_last_release[i], "", verdict, ret);
+	for (unsigned i = 0; i < sizeof(until_last_release) / sizeof(until_last_release[0]) && !is_running; i++)
+		check_change(conf, &until_last_release[i], "From a release before 1.0.0: ", verdict, ret);
 }
 
 /*
@@ -364,7 +377,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_peers(&plan, &found);
 		cman_check_conf(conf, &of_changes, &found);
 		cman_check_agents(conf, &found);
-		check_behaviour(conf, of_changes, &found);
+		check_behaviour(conf, r == 0, of_changes, &found);
 		if (pending)
 			check_boot(&plan, &found);
 		if (r == 0) {

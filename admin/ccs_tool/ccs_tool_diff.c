@@ -72,8 +72,11 @@ void ccs_tool_print_outcome(const json_t *result)
 	bool any = !json_is_true(json_object_get(result, "rehearsed"));
 
 	for (size_t i = 0; (line = json_array_get(lines, i)); i++) {
+		const char *kind = text_of(line, "kind"), *level = text_of(line, "level");
+
 		puts(text_of(line, "text"));
-		any |= !strcmp(text_of(line, "level"), "danger") || !strcmp(text_of(line, "kind"), "maintenance-ends");
+		any |= !strcmp(level, "danger") || !strcmp(kind, "maintenance-ends");
+		any |= !strcmp(kind, "note") && !strcmp(level, "warning"); /* the rehearsal may have missed a restart */
 	}
 	any |= print_names("Stopped and started, as far as it differs", json_object_get(result, "services"));
 	any |= print_names("Taken over at the next start of", json_object_get(result, "daemons"));

@@ -21,6 +21,7 @@ enum rehearse_source {
 
 struct rehearse_state {
 	enum rehearse_source source;
+	bool is_old; /* COMPAT: this node's rgmanager has release 1.0.0 */
 	struct clu_buf snapshot; /* a packed RgSnapshot */
 	struct clu_buf agent_path;
 };

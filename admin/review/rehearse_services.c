@@ -303,13 +303,26 @@ static bool may_miss_deferred(const struct rehearse_state *state, const struct r
 	Hawser__RgAnswer *a;
 	bool may;
 
-	if (state->source == REHEARSE_LIVE && r->knows_deferrals)
+	if (state->source == REHEARSE_LIVE && !r->has_old_member)
 		return false;
 	a = status_applied();
 	may = !a || !a->done || *a->why;
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
 	return may;
+}
+
+/* COMPAT: the copy runs this release on every member, and the group does not tell which owner has the earlier one. */
+static void add_old_owners(struct rehearse *x, const struct rg_rehearsal *r)
+{
+	for (unsigned i = 0; i < r->n; i++) {
+		const struct rg_effect *e = r->list[i];
+
+		if (e->to && (e->kind == RG_EFFECT_NONE || e->kind == RG_EFFECT_CHANGES) && changes(x, e->pool, false))
+			ccs_model_outcome(x->result, "note", "warning",
+				"If %s still runs release 1.0.0, each changed resource of %s may restart, with all that starts after it.",
+				node_name(x, e->to), e->name);
+	}
 }
 
 static void add_notes(struct rehearse *x, const struct rehearse_state *state, const struct rg_rehearsal *r,
@@ -379,6 +392,8 @@ static int run(struct rehearse *x, const struct rehearse_state *state, struct rg
 			rehearse_probe(x, &r);
 		any = json_array_size(json_object_get(x->result, "outcome")) != 0;
 		add_losses(x, &r);
+		if (state->is_old || r.has_old_member)
+			add_old_owners(x, &r);
 		add_notes(x, state, &r, &registry.assumed, any);
 		if (ends_maintenance_of_running(x, state) && may_miss_deferred(state, &r))
 			ccs_model_outcome(x->result, "note", "warning",

@@ -136,6 +136,7 @@ int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 	/* COMPAT: an rgmanager of an earlier release does not know the request. */
 	if (r == -EINVAL || r == -EACCES) {
 		ret->source = REHEARSE_STATUS;
+		ret->is_old = r == -EINVAL;
 		r = ask("status", &a);
 		if (r == 0)
 			r = a->status && a->status->version ? from_status(x, a->status, &ret->snapshot) : -ENODATA;

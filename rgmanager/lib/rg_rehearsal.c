@@ -167,7 +167,7 @@ static void find_outdated(struct rg_rehearsal *r, const struct rg_replicas_in *i
 {
 	Hawser__RgSnapshot *snap = hawser__rg_snapshot__unpack(NULL, in->snapshot_len, in->snapshot);
 
-	r->knows_deferrals = rg_has(c, RG_F_ANSWERS);
+	r->has_old_member = !rg_has(c, RG_F_ANSWERS);
 	/* The copy has released the claims by now. */
 	if (snap && snap->n_claims)
 		snprintf(r->outdated, sizeof(r->outdated), "%s", snap->claims[0]->svc);

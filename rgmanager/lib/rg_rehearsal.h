@@ -46,7 +46,7 @@ struct rg_rehearsal {
 	unsigned n;
 	char failed[RG_NAME_MAX]; /* a failed service that needs others. Only its node knows whether it really is active */
 	uint32_t unfenced; /* a lost node that is taken to be fenced before the update; 0: none */
-	bool knows_deferrals; /* COMPAT: no member has release 1.0.0 */
+	bool has_old_member; /* COMPAT: a member has release 1.0.0 */
 	bool was_moving; /* services were starting or stopping, and are taken to have finished */
 	bool timing_unknown; /* several services change, and the cluster is too large to try other orders */
 	char outdated[RG_NAME_MAX]; /* a service that runs by an earlier cluster.conf or without some resources; "": none */

@@ -200,6 +200,30 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     lab_witness.check_never_twice(cluster.lab, "b")
 
 
+def test_the_tools_tell_what_an_old_member_does(cluster):
+    def forecast(node):
+        return node.run("ccs_tool", "set", "service:a", "ip:10.77.0.201", "sleeptime=1", "--dry-run", timeout=60,
+                        check=True).out
+
+    n1, n2, n3 = cluster.lab.nodes
+    upgrade(cluster, n2)
+    owners(cluster)
+    n2.run("ccs_tool", "set", "service:a", "ip:10.77.0.201", "sleeptime=0", "--wait", timeout=60, check=True)
+    n2.run("clusvcadm", "-r", "a", "-m", "n1", timeout=30)
+    assert owners(cluster)["a"] == "n1"
+    install(n3, lab_cluster.STAGE)
+    for node in (n2, n3):
+        said = forecast(node)
+        assert "If n1 still runs release 1.0.0, each changed resource of service:a" in said
+        assert "Nothing has to" not in said
+    assert "stays disabled" not in " ".join(n3.run("cman_tool", "check", "--upgrade", timeout=120).out.split())
+    for node in (n1, n3):
+        upgrade(cluster, node)
+        owners(cluster)
+    said = forecast(n2)
+    assert "Nothing has to be started again." in said and "1.0.0" not in said
+
+
 def end_rgmanagers(*nodes):
     for node in nodes:
         node.kill("rgmanager", signal.SIGTERM)

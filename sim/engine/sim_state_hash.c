@@ -26,6 +26,11 @@ static const struct own_fields rgm_own[] = {
 /* Of ccsd's all counts. */
 static const struct own_fields *const own[SIM_NDAEMONS] = { [SIM_FENCED] = fdom_own, [SIM_RGM] = rgm_own };
 
+static bool has_field(uint64_t set, unsigned field)
+{
+	return field < 64 && set & BIT(field);
+}
+
 static uint64_t mix(uint64_t h, uint64_t v)
 {
 	h = (h ^ v) * UINT64_C(0x9e3779b97f4a7c15);
@@ -70,15 +75,15 @@ static uint64_t hash_message(uint64_t h, const uint8_t *p, const uint8_t *end, c
 		switch (tag & 7) {
 		case 0:
 			value = varint(&p);
-			if (self && self->skipped & BIT(field))
+			if (self && has_field(self->skipped, field))
 				break;
-			h = mix(mix(h, tag), self && self->presence & BIT(field) ? 0 : value);
+			h = mix(mix(h, tag), self && has_field(self->presence, field) ? 0 : value);
 			break;
 		case 2:
 			value = varint(&p);
 			bytes = p;
 			p += value;
-			if (self && self->skipped & BIT(field))
+			if (self && has_field(self->skipped, field))
 				break;
 			h = mix(h, tag);
 			while (part && part->in && part->in != field)

@@ -50,6 +50,13 @@ round
 round
   then restore-snapshot @idle
 """
+# A new service names the configuration file of a running nginx. It must be alone, so it starts on another node.
+SECOND_SERVER = """cluster nodes=3 quorum=majority links=1 db=script proxy=none web=%s
+round
+  then edit add rm "<service name='second' exclusive='1'>%s</service>"
+"""
+NGINX = "<nginx name='second'/>"
+OCF_NGINX = "<ocf name='second' type='nginx' httpd='/usr/sbin/nginx' configfile='/etc/nginx/nginx.conf'/>"
 
 
 def passes(name, *argv):
@@ -63,6 +70,8 @@ def passes(name, *argv):
     pytest.param(PAIR, "is survived", id="pair"), pytest.param(QNETD, "ccs_tool restore", id="qnetd", marks=LONG),
     pytest.param(THREE, "is killed", id="three", marks=LONG),
     pytest.param(WATCHDOGS, "is dark", id="watchdogs", marks=LONG),
+    pytest.param(SECOND_SERVER % ("ocf", NGINX), "ccs_tool update", id="nginx-beside-ocf", marks=LONG),
+    pytest.param(SECOND_SERVER % ("native", OCF_NGINX), "ccs_tool update", id="ocf-beside-nginx", marks=LONG),
     pytest.param(OCF, "an old snapshot is restored", id="ocf", marks=LONG)])
 def test_a_short_life_has_no_fault(story, event, tmp_path, request):
     (tmp_path / "story").write_text(story)

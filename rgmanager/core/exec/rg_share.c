@@ -143,6 +143,26 @@ static bool holds_as_former(const struct rg *rg, const struct rg_svc *o, const s
 	return false;
 }
 
+/* The configuration file or data folder of a server; NULL: it is none, or names none. */
+static const char *server_path(const struct rg_inst *i)
+{
+	const char *attr = i->type->traits & CLU_RES_BINDS ? i->type->attrs[CLU_RES_PATH] : NULL;
+	const char *path = attr ? rg_inst_value(i, attr) : NULL;
+
+	return path && *path ? path : NULL;
+}
+
+/* An OCF agent finds its server by that path, whichever resource has started it. Hawser's own agents mark their processes. */
+static bool would_stop_server_in(struct rg_inst *tree, const struct rg_inst *i)
+{
+	const char *path = tree && rg_is_ocf_element(i) ? server_path(i) : NULL;
+
+	for (struct rg_inst *o = tree; o && path; o = rg_inst_walk(tree, o))
+		if (o->state == RG_I_STARTED && !same_resource(o, i) && rg_same_text(server_path(o), path))
+			return true;
+	return false;
+}
+
 bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs && i->identity && !i->mountpoint; k++) {
@@ -151,6 +171,8 @@ bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const stru
 		const struct rg_inst *same = rg_tree_find_identity(tree, i->identity);
 
 		if (same && same->state == RG_I_STARTED && !same_resource(same, i) && !rg_has_left(rg, o, i->identity))
+			return true;
+		if (!same && would_stop_server_in(tree, i))
 			return true;
 	}
 	return false;

@@ -36,7 +36,7 @@ exit 32
 RM = lab_conf.script_service("w", "/etc/cluster/witness-w") + """
     <!-- the old password was planted-comment -->
     <service name="off" autostart="0">
-      <netfs name="share" host="h" export="/e" mountpoint="/var/lib/m" fstype="cifs"
+      <netfs name="share" host="h" export="/e" mountpoint="/var/lib/m" fstype="cifs" force_unmount="True"
              options="user=u,password=planted-option,ro"/>
       <script name="s" file="/etc/cluster/witness-off" pin="planted-unknown"/>
     </service>"""
@@ -228,8 +228,14 @@ def test_check_upgrade_says_what_a_restart_changes(cluster):
     cluster.wait_members(["n1", "n2"])
     found = findings()
     assert ("changes", "warning") in found and ("changes", "unknown") not in found
-    assert "its certificate" in found["changes", "warning"] and "missing_as_off" not in found["changes", "warning"]
-    assert "This concerns device:" in found["changes", "warning"]
+    assert "This concerns netfs:share." in found["changes", "warning"]
+    assert "its certificate" not in found["changes", "warning"]
     assert found["daemons", "warning"].endswith(": ccsd")
     assert "totem.token: 2000 -> 3000" in found["corosync", "warning"]
     assert "all services stop" in found["quorum", "warning"]
+    # Only a stopped node can come from a release before the last one.
+    cluster.recover()
+    lab_cluster.leave(n1)
+    changes = findings()["changes", "warning"]
+    assert "its certificate" in changes and "missing_as_off" not in changes
+    assert "This concerns device:" in changes and "This concerns netfs:share." in changes

@@ -69,18 +69,8 @@ def spares_other_nodes(cluster, node, action):
     assert elsewhere() == untouched, "%s of %s" % (action.__name__, node.name)
 
 
-def leave(*nodes):
-    for node in nodes:
-        node.kill("rgmanager", signal.SIGTERM)
-        wait_for(lambda n=node: not n.pids_of("rgmanager"), "rgmanager to end")
-    for node in nodes:
-        node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
-    for node in nodes:
-        node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
-
-
 def upgrade(cluster, node, stage=lab_cluster.STAGE):
-    leave(node)
+    lab_cluster.leave(node)
     node.power_off()
     install(node, os.path.realpath(stage))
     cluster.lab.boot(node)
@@ -135,7 +125,7 @@ def test_node_by_node_under_faults(cluster):
 @pytest.mark.parametrize("cluster", RELEASES[:-1], indirect=True)
 def test_a_node_does_not_join_members_that_are_too_old(cluster):
     def try_the_new_release(cluster, node):
-        leave(node)
+        lab_cluster.leave(node)
         said = node.run(os.path.realpath(lab_cluster.STAGE) + "/sbin/cman_tool", "join", timeout=60)
         assert said.code == 1 and "install hawser 1.0.0 on all nodes first" in said.err
         assert not node.pids_of("corosync")
@@ -154,7 +144,7 @@ def test_a_stopped_cluster_keeps_its_stored_data(cluster):
     nodes[0].write("/tmp/next.conf", second)
     lax = ["--lax"] if "--lax" in nodes[0].run("ccs_tool", "help").out else []
     nodes[0].run("ccs_tool", "update", *lax, "/tmp/next.conf", timeout=60, check=True)
-    leave(*nodes)
+    lab_cluster.leave(*nodes)
     for node in nodes:
         node.power_off()
         install(node, lab_cluster.STAGE)

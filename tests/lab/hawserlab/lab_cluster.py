@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import os
+import signal
 import time
 import xml.etree.ElementTree as ElementTree
 
@@ -10,6 +11,7 @@ from . import lab_systemd
 from .lab_bmc import PASSWORD
 from .lab_conf import CLUSTER_CONF, LVS_CF, WITNESS
 from .lab_lab import TOP, Lab
+from .lab_node import Node
 from .lab_state import LabError, read_file, wait_for
 
 Status = collections.namedtuple("Status", "quorate members services text")
@@ -185,6 +187,17 @@ class Cluster:
                 lines = n.log(daemon + ".log").splitlines()[-6:]
                 parts.append("--- %s: %s.log\n%s" % (n.name, daemon, "\n".join(lines)))
         return "\n".join(parts)
+
+
+def leave(*nodes: Node) -> None:
+    """The nodes leave the cluster in order, and stay up."""
+    for node in nodes:
+        node.kill("rgmanager", signal.SIGTERM)
+        wait_for(lambda n=node: not n.pids_of("rgmanager"), "rgmanager to end")
+    for node in nodes:
+        node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
+    for node in nodes:
+        node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
 
 
 def make(count=3, conf=None, lvs=None, scripts=(), web=0, clients=0, stage=STAGE, **lab_options):

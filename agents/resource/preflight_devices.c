@@ -17,6 +17,7 @@
 #include "mount_table.h"
 #include "preflight_path.h"
 #include "preflight_readers.h"
+#include "preflight_restarts.h"
 
 #define DEADLINE_S 10
 #define INITIAL_PID_NAMESPACE 0xEFFFFFFCu
@@ -241,8 +242,12 @@ enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLI
 	writer = mount_hidden_writer(real);
 	if (writer < 0)
 		return CLU_A_UNKNOWN;
-	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%d", (int)writer);
-	answer = writer ? CLU_A_IN_USE : preflight_unread_folder(name, real, false, detail);
+	if (writer)
+		preflight_name_writer(writer, detail);
+	if (writer || preflight_writer_restarts(name, detail))
+		answer = CLU_A_IN_USE;
+	else
+		answer = preflight_unread_folder(name, real, false, detail);
 	if (answer == CLU_A_PRESENT)
 		return answer;
 	/* The service may have started here since the table was read. */

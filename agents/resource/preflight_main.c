@@ -28,6 +28,7 @@
 #include "preflight_path.h"
 #include "preflight_ports.h"
 #include "preflight_readers.h"
+#include "preflight_restarts.h"
 #include "preflight_routers.h"
 #include "preflight_volumes.h"
 
@@ -327,6 +328,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_RUNNING:
 	case CLU_Q_ROUTER:
 	case CLU_Q_EARLIER_ADDRESS:
+	case CLU_Q_EARLIER_WRITER:
 		break;
 	}
 	return CLU_A_UNKNOWN;
@@ -393,6 +395,8 @@ static int answer_all(struct question *all, size_t n)
 			r = preflight_add_router(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_EARLIER_ADDRESS && all[i].line[1])
 			r = preflight_add_earlier_address(all[i].line + 2);
+		else if (all[i].line[0] == CLU_Q_EARLIER_WRITER && all[i].line[1])
+			r = preflight_add_writer(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_BOOT_UNIT && all[i].line[1])
 			preflight_boot_expect(all[i].line + 2);
 	for (struct question *q = all; !r && q < all + n && written < CLU_PREFLIGHT_OUTPUT_MAX; q++) {

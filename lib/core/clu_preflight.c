@@ -8,7 +8,12 @@
 bool clu_preflight_gets_answer(enum clu_question question)
 {
 	return question != CLU_Q_MOUNTPOINT && question != CLU_Q_RUNNING && question != CLU_Q_ROUTER &&
-	       question != CLU_Q_EARLIER_ADDRESS;
+	       question != CLU_Q_EARLIER_ADDRESS && question != CLU_Q_EARLIER_WRITER;
+}
+
+const char *clu_preflight_restarting_unit(const char *detail)
+{
+	return strncmp(detail, "0 ", 2) ? NULL : detail + 2;
 }
 
 const char *clu_preflight_noun(enum clu_question question)
@@ -83,8 +88,12 @@ static void explain_boot(const struct clu_preflight_result *r, struct clu_buf *w
 /* The detail is the command that ends what is active, or the process that is in the way. */
 static void advise(const struct clu_preflight_result *r, const char *usual, struct clu_buf *remedy)
 {
+	const char *unit = r->answer == CLU_A_IN_USE ? clu_preflight_restarting_unit(r->detail) : NULL;
+
 	if (r->answer == CLU_A_ACTIVE && *r->detail)
 		clu_buf_str(remedy, r->detail);
+	else if (unit)
+		clu_buf_printf(remedy, "systemd restarts it; keep it from starting by itself, and run systemctl stop %s", unit);
 	else if (r->answer == CLU_A_NOT_RUNNING)
 		clu_buf_printf(remedy, "systemctl enable --now %s", r->detail);
 	else if (r->answer == CLU_A_UNLISTED)
@@ -93,8 +102,8 @@ static void advise(const struct clu_preflight_result *r, const char *usual, stru
 		clu_buf_printf(remedy, "install the package %s", r->package);
 	else
 		clu_buf_str(remedy, usual ? usual : remedy_of_missing(r->question));
-	if (r->answer == CLU_A_IN_USE && *r->detail)
-		clu_buf_printf(remedy, "; systemctl status %s names it", r->detail);
+	if (r->answer == CLU_A_IN_USE && *r->detail && !unit)
+		clu_buf_printf(remedy, "; systemctl status %.*s names it", (int)strcspn(r->detail, " "), r->detail);
 	if (r->answer == CLU_A_MISSING && r->question == CLU_Q_VOLUME_GROUP && *r->detail)
 		clu_buf_printf(remedy, "; %s", r->detail);
 }

@@ -2,7 +2,7 @@
 /*
  * Between rgmanager and hawser-preflight. Each line of the program's standard input is the letter of a question, and its
  * arguments behind tabs. Each line of its output is the letter of an answer, in the same order. A line that begins
- * with a tab is a detail of the answer before it, for people.
+ * with a tab is a detail of the answer before it.
  */
 #ifndef CLU_PREFLIGHT_H
 #define CLU_PREFLIGHT_H
@@ -16,6 +16,7 @@ enum clu_question {
 	CLU_Q_RUNNING = 'U', /* a service that this node runs. It gets no answer */
 	CLU_Q_ROUTER = 'R', /* with=SERVICE,... that share its node, then see clu_preflight_end_router(). It gets no answer */
 	CLU_Q_EARLIER_ADDRESS = 'E', /* as CLU_Q_IDLE_ADDRESS: a router that has it too gives way. It gets no answer */
+	CLU_Q_EARLIER_WRITER = 'W', /* a mount point, and the unit of its last CLU_A_IN_USE. It gets no answer */
 	CLU_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
 	CLU_Q_FILE = 'f', /* paths or patterns; one is enough */
 	CLU_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow CLU_A_PRESENT */
@@ -83,7 +84,7 @@ enum clu_answer {
 	CLU_A_ROUTER_REFUSES = 'L',
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
-	CLU_A_IN_USE = 'u',
+	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */
 	CLU_A_READ = 'r', /* other services read the files in the mount point; the detail lists them */
 	CLU_A_COVERS = 'v', /* the same, and the mount is there already */
 	CLU_A_OWN_ADDRESS = 'o',
@@ -118,6 +119,7 @@ struct clu_preflight_result {
 };
 
 bool clu_preflight_gets_answer(enum clu_question question);
+const char *clu_preflight_restarting_unit(const char *detail); /* of CLU_A_IN_USE; NULL: the process runs */
 const char *clu_preflight_noun(enum clu_question question); /* "file", "unit" */
 /* false: the answer is no fault, and nothing is appended. */
 bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy);

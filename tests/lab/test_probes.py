@@ -118,6 +118,30 @@ def test_a_new_service_waits_for_work_by_hand(cluster):
     assert is_active(n2, "writer") and not is_mounted(n2, "/var/my-data")
 
 
+@pytest.mark.parametrize("pause, state", [(900, "auto-restart"), (0, "running")], ids=["pause", "slow-start"])
+def test_a_server_that_systemd_restarts_still_holds_its_data(cluster, pause, state):
+    n1, n2 = cluster.lab.nodes
+    assert put(n1, DISK).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    sh(n2, "touch /var/my-data/rows; systemd-run -u reader -p Restart=always -p RestartSec=900 cat /var/my-data/rows")
+    assert "holds the data" not in problems(n1)
+
+    n2.write("/var/server", "#!/bin/sh\nmkdir /run/first || exec sleep 900\nexec sleep 900 >>/var/my-data/rows\n",
+             0o755)
+    sh(n2, "systemd-run -u server -p Restart=always -p RestartSec=%d /var/server" % pause)
+    wait_for(lambda: re.search(r"systemctl status \d+ names it", problems(n1)), "the writer")
+    first = sh(n2, "systemctl show -p MainPID server")
+    sh(n2, "systemctl kill server")
+    wait_for(lambda: first not in (shown := sh(n2, "systemctl show -p MainPID,SubState server")) and state in shown,
+             "the restart")
+    text = problems(n1)
+    assert "would not survive the loss of n1" in text and "systemctl stop server.service" in text
+    move = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
+    assert move.code and "(systemd restarts server.service)" in " ".join((move.out + move.err).split()), move
+    sh(n2, "systemctl stop server.service")
+    assert "holds the data" not in problems(n1)
+
+
 def test_a_dry_run_sees_the_work_of_the_last_moment(cluster):
     n1, n2 = cluster.lab.nodes
     assert put(n1, DISK).code == 0

@@ -20,6 +20,7 @@
 
 struct rg_preflight {
 	struct rg_requirements run; /* of the check under way */
+	struct clu_buf writers; /* lines of CLU_Q_EARLIER_WRITER, from the last check */
 	uint64_t child; /* 0: no check is under way */
 	uint64_t due_ms, latest_ms; /* when the next check begins if this node is idle, and if it is not */
 	uint64_t version; /* of the cluster.conf that the schedule is for */
@@ -65,6 +66,7 @@ void rg_preflight_free(struct rg *rg)
 	if (!p)
 		return;
 	rg_requirements_free(&p->run);
+	clu_buf_free(&p->writers);
 	replace(&p->own, NULL);
 	for (unsigned i = 0; i < RG_MAX_NODES; i++)
 		replace(&p->results[i], NULL);
@@ -260,6 +262,19 @@ static void finish(struct rg *rg, const char *failure)
 	rg_requirements_free(&p->run);
 }
 
+static void remember_writers(struct rg_preflight *p)
+{
+	clu_buf_free(&p->writers);
+	for (const struct rg_requirement *q = p->run.list; q < p->run.list + p->run.n; q++) {
+		const char *unit = q->answer == CLU_A_IN_USE ? strchr(q->detail, ' ') : NULL;
+		const char *arguments = clu_buf_text(&q->line) + 1;
+
+		if (unit)
+			clu_buf_printf(&p->writers, "%c%.*s\t%s\n", CLU_Q_EARLIER_WRITER, (int)strcspn(arguments, "\n"), arguments,
+				unit + 1);
+	}
+}
+
 static void ask_the_rest(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
@@ -268,6 +283,8 @@ static void ask_the_rest(struct rg *rg)
 	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = DEADLINE_MS, .name = "preflight" };
 	struct clu_buf input = CLU_BUF_INIT;
 
+	if (p->run.answered == p->run.n)
+		remember_writers(p);
 	if (p->run.answered == p->run.n && is_outdated(rg)) {
 		rg_requirements_free(&p->run);
 		p->due_ms = p->latest_ms = rg->now_ms;
@@ -277,13 +294,14 @@ static void ask_the_rest(struct rg *rg)
 		finish(rg, NULL);
 		return;
 	}
+	clu_buf_str(&input, clu_buf_text(&p->writers));
 	rg_requirements_input(&p->run, &input);
 	run.id = p->child = rg->next_child++;
 	run.input = input.data;
 	run.input_len = input.len;
 	clu_out_run(rg->out, &run);
-	if (input.error)
-		rg->error = input.error;
+	if (input.error || p->writers.error)
+		rg->error = input.error ?: p->writers.error;
 	clu_buf_free(&input);
 }
 

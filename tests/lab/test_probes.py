@@ -660,6 +660,7 @@ def test_a_cold_start_keeps_a_disk_and_a_reader_apart(cluster, disk):
     for node in n1, n2:
         wait_for(lambda node=node: node.run("grep", "-q", "has its disk", "/var/lib/hawser/rgmanager.ledger").code == 0,
                  "the record")
+    lab_systemd.drop_in(n1, "rgmanager.service", "late", "[Service]\nExecStartPre=/bin/sleep 4\n")
     for node in n1, n2:
         node.crash()
     cluster.start(timeout=150)

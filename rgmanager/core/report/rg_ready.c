@@ -164,6 +164,22 @@ static bool waits_for_conf(struct rg *rg)
 	return tell_wait(rg, rg->told_conf_wait, waits ? why : NULL);
 }
 
+/* On a single node, a disk would cover the files that another service reads. */
+static bool needs_two_nodes(const struct rg_cluster *c)
+{
+	for (struct rg_svc *const *s = c->svcs; s < c->svcs + c->n_svcs; s++)
+		for (unsigned i = 0; i < (*s)->n_obstacles; i++)
+			if ((*s)->obstacles[i].kind == RG_FILES_COVERED)
+				return true;
+	return false;
+}
+
+const char *rg_why_awaited(const struct rg *rg)
+{
+	return needs_two_nodes(&rg->cluster) ? "may have to run a service whose files a disk here would cover"
+					     : "may know of a disabled or frozen service";
+}
+
 /* Another node that has not sent its records; 0: none. Outside of the fence domain, ccsd tells of its services only later. */
 static uint32_t node_without_records(const struct rg *rg)
 {
@@ -171,7 +187,8 @@ static uint32_t node_without_records(const struct rg *rg)
 		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
 		bool unseen = is_outside_domain(rg, rg->up.id[i]);
 
-		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told) && (rg->cluster.rm->persistent_states || unseen))
+		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told) &&
+			(rg->cluster.rm->persistent_states || unseen || needs_two_nodes(&rg->cluster)))
 			return rg->up.id[i];
 	}
 	return 0;
@@ -185,10 +202,12 @@ uint32_t rg_awaited_decisions(const struct rg *rg)
 /* A peer gives quorum before its rgmanager starts. Some nodes run no rgmanager, so the wait is bounded. */
 static bool waits_for_decisions(struct rg *rg)
 {
+	char why[RG_WHY_MAX];
+
 	if (!rg->decisions_ms && !rg->saw_work && node_without_records(rg)) {
 		rg->decisions_ms = rg->now_ms + RG_DECISIONS_MS;
-		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining",
-			"it waits up to 20 s for rgmanager on the other nodes, which may know of a disabled or frozen service");
+		snprintf(why, sizeof(why), "it waits up to 20 s for rgmanager on the other nodes, which %s", rg_why_awaited(rg));
+		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", why);
 	}
 	return rg_awaited_decisions(rg) != 0;
 }

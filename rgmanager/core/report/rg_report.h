@@ -59,8 +59,9 @@ void rg_say_quorum(struct rg *rg);
 uint32_t rg_unseen_services(const struct rg *rg);
 /* Whether a new group waits for the cluster's cluster.conf; ret then says for what. */
 bool rg_conf_wait(const struct rg *rg, char ret[RG_WHY_MAX]);
-/* A node whose rgmanager a new group waits for, since its disk may know of a disable or a freeze; 0: there is none. */
+/* A node whose rgmanager a new group waits for; 0: there is none. */
 uint32_t rg_awaited_decisions(const struct rg *rg);
+const char *rg_why_awaited(const struct rg *rg); /* what that rgmanager "may" do */
 uint64_t rg_ready_deadline(const struct rg *rg);
 void rg_say_ready(struct rg *rg);
 void rg_say_go(struct rg *rg);

@@ -360,8 +360,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else if (rg_conf_wait(rg, conf_wait)) {
 		clu_buf_str(wait, conf_wait);
 	} else if (rg_awaited_decisions(rg)) {
-		clu_buf_printf(wait, "rgmanager on %s, for 20 s at most: it may know of a disabled or frozen service",
-			rg_node_name(rg, rg_awaited_decisions(rg)));
+		clu_buf_printf(wait, "rgmanager on %s, for 20 s at most: it %s", rg_node_name(rg, rg_awaited_decisions(rg)),
+			rg_why_awaited(rg));
 	} else if (rg_unseen_services(rg)) {
 		clu_buf_printf(wait, "rgmanager to be started on %s: services run there, and this one may be among them",
 			rg_node_name(rg, rg_unseen_services(rg)));

@@ -19,7 +19,6 @@ NEEDS_NODE_OFF = ("fence_ack_manual", "expected")
 WALK_SECONDS = 30  # to the machine, to make sure of that
 AGAIN_SECONDS = 20
 START_SECONDS = 40
-BOOT_SECONDS = 15  # a machine that was switched on gets so long to join
 
 
 def commands_in(text: str, names: Iterable[str]) -> list[Command]:
@@ -135,11 +134,7 @@ class Advice:
         if re.search(r"(?m)^ *%s .* starting\b" % re.escape(command[-1]), text):
             return time.time() > self.first_shown[command] + START_SECONDS
         is_conditional = "if it serves nothing, go on alone: " + " ".join(command) in text
-        return not is_conditional or not (self.admin.serves(command[-1]) or self.boots(command[-1]))
-
-    def boots(self, name: str) -> bool:
-        return any(text == "machine starts" and time.time() < when + BOOT_SECONDS
-                   for node in self.admin.site.members if node.name == name for when, text in node.bmc.record())
+        return not is_conditional or not self.admin.serves(command[-1])
 
     def is_due(self, command: Command) -> bool:
         shown, times = self.first_shown.setdefault(command, time.time()), self.typed.get(command, [])

@@ -28,9 +28,7 @@ def left_unit(admin: Admin, node: Any, workload: str, state: str) -> Leftover:
 
     def undo() -> None:
         admin.type(node, "systemctl", "-q", "disable", package.name)
-        # Beside the cluster's server, a unit with Restart= fails in a loop, and starts when the service has left.
-        loops = "auto-restart" in admin.ask(node, "systemctl", "show", "-p", "SubState", package.unit).out
-        if loops or life_commands.runs_on(admin, workload) != node.name:
+        if life_commands.runs_on(admin, workload) != node.name:
             admin.type(node, "systemctl", "stop", package.unit)
 
     return Leftover(node, "%s is %s" % (package.name, state), r"%s|(port |:)%d\b" % (server.program, server.port),

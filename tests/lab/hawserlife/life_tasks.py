@@ -217,9 +217,6 @@ def remove_node(admin: Admin, role: str) -> None:
             raise Skipped("too few nodes would remain")
         node, device = admin.terminal(but=gone), device_of(admin, gone)
         stop_nodes(admin, [gone], "disable", "--now")
-        for left in admin.forgotten():  # as the guide and delnode advise
-            if left.node is gone and ("fstab" in left.what or "is enabled" in left.what):
-                admin.clean_up(left)
         admin.before_edit = None
         if not change(admin, node, "ccs_tool", "delnode", gone.name):
             start_nodes(admin, [gone], "enable", "--now")

@@ -73,7 +73,8 @@ bool preflight_writer_restarts(const char *mountpoint, char detail[CLU_PREFLIGHT
 		return false;
 	name += strlen(key);
 	snprintf(unit, sizeof(unit), "%.*s", (int)strcspn(name, "\n"), name);
-	restarts = is_restarting(clu_buf_text(&listing_of_tool(&shown, argv, 0)->text));
+	/* Only an answer of systemd ends the finding. */
+	restarts = !listing_of_tool(&shown, argv, 0)->known || is_restarting(clu_buf_text(&shown.text));
 	if (restarts)
 		describe(0, unit, strlen(unit), detail);
 	clu_buf_free(&shown.text);

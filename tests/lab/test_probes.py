@@ -138,7 +138,9 @@ def test_a_server_that_systemd_restarts_still_holds_its_data(cluster, pause, sta
     assert "would not survive the loss of n1" in text and "systemctl stop server.service" in text
     move = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
     assert move.code and "(systemd restarts server.service)" in " ".join((move.out + move.err).split()), move
-    sh(n2, "systemctl stop server.service")
+    sh(n2, "mount --bind /bin/false /bin/systemctl")
+    assert "would not survive the loss of n1" in problems(n1)
+    sh(n2, "umount /bin/systemctl; systemctl stop server.service")
     assert "holds the data" not in problems(n1)
 
 

@@ -662,10 +662,14 @@ def test_a_cold_start_keeps_a_disk_and_a_reader_apart(cluster, disk):
     for node in n1, n2:
         wait_for(lambda node=node: node.run("grep", "-q", "has its disk", "/var/lib/hawser/rgmanager.ledger").code == 0,
                  "the record")
-    lab_systemd.drop_in(n1, "rgmanager.service", "late", "[Service]\nExecStartPre=/bin/sleep 4\n")
+    sh(n1, "mkfifo /var/gate")
+    lab_systemd.drop_in(n1, "rgmanager.service", "late", "[Service]\nExecStartPre=/bin/cat /var/gate\n")
     for node in n1, n2:
         node.crash()
-    cluster.start(timeout=150)
+    cluster.lab.boot()
+    wait_for(lambda: "a disk here would cover" in n2.log("rgmanager.log"), "n2 to wait for n1", timeout=60)
+    sh(n1, ": >/var/gate")
+    cluster.wait_members(timeout=150)
     assert {cluster.wait_service("service:" + name).owner for name in ("s", disk)} == {"n1", "n2"}
 
 

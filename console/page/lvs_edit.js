@@ -187,8 +187,15 @@ function nodeOf(state, router, element) {
 export function editRouter(state, router, route) {
   const problem = (/** @type {import("./types.js").Child} */ text) => [heading(`Router ${router}`), text];
   if (store.session?.role !== "admin") return problem(notice("warn", refusal("admin")));
+  // A read that fails must not hide the user's changes. Apply compares with the source again.
+  const unread = (/** @type {import("./types.js").Child} */ text) => {
+    const draft = [...drafts].find(([key, { changed, place }]) => changed && key === keyOf(router, place))?.[1];
+    if (!draft) return problem(text);
+    const [title, ...rest] = editor(router, route, [draft.place, draft.base], () => draft);
+    return [title, text, ...rest];
+  };
   const configured = configuredRouters(state);
-  if (!configured.data) return problem(loaded(configured, () => ""));
+  if (!configured.data) return (configured.error ? unread : problem)(loaded(configured, () => ""));
   const { config, elements } = configured.data;
   const element = elements.find((/** @type {Element} */ e) => e.getAttribute("name") === router);
   if (element?.hasAttribute("config")) {
@@ -202,13 +209,13 @@ export function editRouter(state, router, route) {
     const node = nodeOf(state, router, element);
     const { data, error } = query(originPath(router, node));
     if (error) {
-      return problem(notice("warn", h("b", null, `The router's file on ${node} cannot be taken into cluster.conf. `), h("p.lines", null, error),
+      return unread(notice("warn", h("b", null, `The router's file on ${node} cannot be taken into cluster.conf. `), h("p.lines", null, error),
         "Remove the cause, or edit the file by hand on every node.", h("div.buttons", null, button("Try again", refresh))));
     }
     return data ? editor(router, route, ["cluster.conf", config.version, data.digest], () => new ElementDraft(router, config, { ...data, node }))
       : problem(loaded({}, () => ""));
   }
   const file = query(`lvs?router=${encodeURIComponent(router)}`);
-  if (!file.data) return problem(loaded(file, () => ""));
+  if (!file.data) return (file.error ? unread : problem)(loaded(file, () => ""));
   return editor(router, route, [file.data.file, file.data.digest], () => new FileDraft(router, file.data));
 }

@@ -377,6 +377,11 @@ def test_an_edit_on_another_console_moves_the_running_routers_file_into_cluster_
         page.click("Delete", "[data-key=server2]")
         page.click("Review", ".draftbar")
         page.see("drain and remove server web3")
+        site.n1.write(LVS_CF, "")  # as an editor leaves it while it saves
+        page.go("balancing/lvs/global")
+        page.see("Empty configuration")
+        page.click("Review", ".draftbar")
+        page.see("drain and remove server web3")
         site.n1.write(LVS_CF, before + "# by hand\n")
         page.click("Apply")
         page.see("on n1 was changed while you edited it. Nothing was written.")

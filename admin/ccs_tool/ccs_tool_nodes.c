@@ -254,11 +254,6 @@ static int del_node(struct ccs_edit *e)
 			"failoverdomainnode", e->words[0]);
 		leave_all(ccs_doc_child(root, "dlm"), "lockspace", "lockspace", "master", e->words[0]);
 	}
-	if (e->update && clu_running("ccsd") && ccs_doc_child(ccs_doc_child(root, "rm"), "service"))
-		fprintf(stderr,
-			"ccs_tool: a removed machine may start parts of the services at its next boot, while a member runs them; "
-			"on %s, take the services' disks out of /etc/fstab and disable their servers\n",
-			e->words[0]);
 	if (e->update || !is_two_node(ccs_doc_child(root, "cman")))
 		fit_votes(e, before);
 	return 0;

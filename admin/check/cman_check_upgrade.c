@@ -291,7 +291,7 @@ static void check_boot(const struct cman_plan *plan, struct cman_findings *ret)
 			"unit that needs it, even with noauto and while another node uses it.",
 			units.in_fstab);
 	cman_check_servers(plan, &units, ret);
-	free(units.list);
+	boot_units_free(&units);
 }
 
 static void add_change(const struct cman_change *c, struct cman_findings *ret)

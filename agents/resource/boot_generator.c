@@ -4,7 +4,8 @@
  * of services (boot_units.h). They are then as good as disabled, so an agent or an operator can still start them.
  * Any other unit can pull a mount in, as by RequiresMountsFor=. So the mount units also get an assertion, which holds only while
  * the service's disk is mounted. The agents call mount(8), which does not ask systemd.
- * Nothing below /etc changes: without Hawser, or without the service, the next boot starts them again.
+ * No unit's file or link changes: without the service, the next boot starts them again. Without hawser.target, it starts the
+ * servers, but still does not mount the disks (boot_record.h).
  */
 #include "config.h"
 
@@ -17,6 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "boot_record.h"
 #include "boot_units.h"
 #include "clu_path.h"
 
@@ -94,27 +96,54 @@ static void hold(const struct boot_units *units, const char *unit)
 		make_link(other, "wants", unit, path);
 }
 
+/* false: the file is missing or cannot be read. */
+static bool read_services(struct boot_units *ret)
+{
+	int r = boot_units_read(ret);
+
+	if (r == 0)
+		return true;
+	boot_units_free(ret);
+	if (r == -ENOENT)
+		return false;
+	fprintf(stderr, "hawser-generator: %s cannot be read (%s), so units of services may start at boot: run ccs_config_validate\n",
+		clu_path(CLU_PATH_CONF), strerror(-r));
+	failed = true;
+	return false;
+}
+
+static void read_record(struct boot_units *ret)
+{
+	int r = boot_record_read(ret);
+
+	for (size_t i = 0; i < ret->n_disks; i++)
+		fprintf(stderr, "hawser-generator: systemd will not mount %s, since a cluster may use its disk; "
+				"if no other machine does, remove " BOOT_RECORD "\n",
+			ret->disks[i].folder);
+	if (r == 0)
+		return;
+	fprintf(stderr, "hawser-generator: " BOOT_RECORD " cannot be read (%s), so a cluster's disk may be mounted twice: "
+			"take such disks out of /etc/fstab\n",
+		strerror(-r));
+	failed = true;
+}
+
 int main(int argc, char **argv)
 {
+	const bool is_enabled = boot_has_link("multi-user.target", "wants", "hawser.target", false);
 	struct boot_units units;
-	int r;
 
 	if (argc != 4 || chdir(argv[2]) < 0) {
 		fputs("hawser-generator takes the three folders of systemd.generator(7): systemd runs it\n", stderr);
 		return 2;
 	}
-	if (!boot_has_link("multi-user.target", "wants", "hawser.target", false))
-		return 0;
-	r = boot_units_read(&units);
-	if (r < 0 && r != -ENOENT)
-		fprintf(stderr, "hawser-generator: %s cannot be read (%s), so units of services may start at boot: "
-				"run ccs_config_validate\n",
-			clu_path(CLU_PATH_CONF), strerror(-r));
+	if (!is_enabled || !read_services(&units))
+		read_record(&units);
 	for (size_t i = 0; i < units.n; i++) {
 		hold(&units, units.list[i].name);
 		if (*units.list[i].guard)
 			guard(&units.list[i]);
 	}
-	free(units.list);
-	return failed || mkdir(BOOT_MARK, 0755) < 0 || (r < 0 && r != -ENOENT);
+	boot_units_free(&units);
+	return failed || (is_enabled && mkdir(BOOT_MARK, 0755) < 0);
 }

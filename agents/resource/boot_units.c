@@ -200,6 +200,29 @@ static bool add_mount(struct boot_units *units, const char *folder, const char *
 	return true;
 }
 
+static void add_source(struct boot_units *units, const char *source, const char *folder)
+{
+	struct boot_disk *more;
+
+	for (size_t i = 0; i < units->n_disks; i++)
+		if (!strcmp(units->disks[i].source, source) && !strcmp(units->disks[i].folder, folder))
+			return;
+	more = reallocarray(units->disks, units->n_disks + 1, sizeof(*more));
+	if (!more) {
+		units->error = -ENOMEM;
+		return;
+	}
+	units->disks = more;
+	snprintf(more[units->n_disks].source, BOOT_NAME_MAX, "%s", source);
+	snprintf(more[units->n_disks++].folder, BOOT_NAME_MAX, "%s", folder);
+}
+
+/* A path, a tag or a server; not "tmpfs" or "none", which other lines have as well. */
+static bool names_a_disk(const char *source)
+{
+	return strpbrk(source, "/=:");
+}
+
 /* fstab may have the disk on another folder. It may also have mounts in or from the disk, and a boot fails if those do. */
 static void add_fstab_lines(struct boot_units *units, const char *device, const char *folder)
 {
@@ -210,12 +233,59 @@ static void add_fstab_lines(struct boot_units *units, const char *device, const 
 
 		if ((has_disk || !strcmp(e->mnt_dir, folder)) && !*units->in_fstab)
 			snprintf(units->in_fstab, sizeof(units->in_fstab), "%.255s", e->mnt_dir);
+		if ((has_disk || !strcmp(e->mnt_dir, folder)) && names_a_disk(e->mnt_fsname))
+			add_source(units, e->mnt_fsname, folder);
 		if (has_disk || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
 			mount_path_below(e->mnt_dir, folder))
 			(void)add_mount(units, e->mnt_dir, folder);
 	}
 	if (f)
 		endmntent(f);
+}
+
+static bool fstab_has(const char *source)
+{
+	FILE *f = setmntent("/etc/fstab", "re");
+	const struct mntent *e = NULL;
+
+	while (f && (e = getmntent(f)) && strcmp(e->mnt_fsname, source) != 0)
+		continue;
+	if (f)
+		endmntent(f);
+	return e;
+}
+
+static bool find_mount_unit(const char *folder, char ret[PATH_MAX])
+{
+	char name[BOOT_NAME_MAX];
+
+	for (unsigned i = 0; i < N_INSTALLED && boot_mount_unit(folder, ".mount", name); i++) {
+		struct stat st;
+
+		snprintf(ret, PATH_MAX, "%s/%s", folders[i], name);
+		if (!stat(ret, &st))
+			return S_ISREG(st.st_mode); /* or it is masked */
+	}
+	return false;
+}
+
+static void add_disk(struct boot_units *units, const char *device, const char *folder)
+{
+	char file[PATH_MAX];
+
+	if (!add_mount(units, folder, folder))
+		return;
+	add_fstab_lines(units, device, folder);
+	if (find_mount_unit(folder, file))
+		add_source(units, file, folder);
+}
+
+void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk)
+{
+	char file[PATH_MAX];
+
+	if (fstab_has(disk->source) || (find_mount_unit(disk->folder, file) && !strcmp(file, disk->source)))
+		add_disk(units, disk->source, disk->folder);
 }
 
 static bool add_resource(void *units, const struct rg_resource *r)
@@ -233,8 +303,7 @@ static bool add_resource(void *units, const struct rg_resource *r)
 		return false;
 	snprintf(path, sizeof(path), "%s", folder);
 	mount_path_tidy(path);
-	if (add_mount(units, path, path))
-		add_fstab_lines(units, clu_res_value(&r->res, CLU_RES_SUBJECT), path);
+	add_disk(units, clu_res_value(&r->res, CLU_RES_SUBJECT), path);
 	return false;
 }
 
@@ -282,4 +351,10 @@ int boot_units_read(struct boot_units *ret)
 	clu_conf_unref(conf);
 	clu_buf_free(&faults);
 	return ret->error;
+}
+
+void boot_units_free(struct boot_units *units)
+{
+	free(units->list);
+	free(units->disks);
 }

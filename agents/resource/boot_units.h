@@ -14,16 +14,27 @@ struct boot_unit {
 	char guard[BOOT_NAME_MAX]; /* the unit may start only while a service's disk is mounted on this folder; "": always */
 };
 
+/* A service's disk that this machine's own configuration can mount. */
+struct boot_disk {
+	char source[BOOT_NAME_MAX]; /* the first field of its line in fstab, or the file of its mount unit */
+	char folder[BOOT_NAME_MAX]; /* the service's mount point */
+};
+
 struct boot_units {
 	struct boot_unit *list;
 	size_t n;
+	struct boot_disk *disks;
+	size_t n_disks;
 	char in_fstab[BOOT_NAME_MAX]; /* the first mount point for which fstab has a service's disk; "": none */
 	int error;
 };
 
 extern const char *const boot_targets[]; /* that every boot reaches; ends with NULL. A site's own target may be a resource */
 
-int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees `list` */
+int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees them anyway */
+void boot_units_free(struct boot_units *units);
+/* Adds the mounts of a disk that was found earlier, unless its line in fstab or its mount unit is gone. */
+void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk);
 bool boot_units_has(const struct boot_units *units, const char *name);
 bool boot_units_guard(const struct boot_units *units, const char *name);
 

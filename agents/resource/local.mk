@@ -75,7 +75,8 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/preflight_volumes.h agents/resource/preflight_volumes.c \
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \
 	agents/resource/preflight_restarts.h agents/resource/preflight_restarts.c \
-	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c
+	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c \
+	agents/resource/boot_record.h agents/resource/boot_record.c
 hawser_preflight_CPPFLAGS = $(LVS_CPPFLAGS)
 hawser_preflight_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 hawser_preflight_LDADD = liblvscore.la libhwip.la librgcore.la libclubase.la $(NL_LIBS)
@@ -83,8 +84,11 @@ if SYSTEMD_UNITS
 generatordir = $(systemdsystemunitdir)-generators
 generator_PROGRAMS = hawser-generator
 endif
-hawser_generator_SOURCES = agents/resource/boot_generator.c agents/resource/boot_units.c
+hawser_generator_SOURCES = agents/resource/boot_generator.c agents/resource/boot_units.c agents/resource/boot_record.c
 hawser_generator_LDADD = librgcore.la libclubase.la
+hawserlibexec_PROGRAMS += hawser-boot-disks
+hawser_boot_disks_SOURCES = agents/resource/boot_record_main.c agents/resource/boot_units.c agents/resource/boot_record.c
+hawser_boot_disks_LDADD = librgcore.la libclubase.la
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
 	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid agents/resource/setup/mount \

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "boot_record.h"
 #include "boot_units.h"
 #include "clu_capture.h"
 #include "preflight_devices.h"
@@ -91,7 +92,7 @@ static const struct boot_units *held_units(void)
 	static struct boot_units held;
 	static bool tried;
 
-	if (!tried && (access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 || boot_units_read(&held) < 0))
+	if (!tried && (access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 ? boot_record_read : boot_units_read)(&held) < 0)
 		held.n = 0;
 	tried = true;
 	return &held;

@@ -297,8 +297,7 @@ def test_a_cluster_that_grows_waits_for_late_nodes(site):
     assert "post_join_delay" not in n1.read("/etc/cluster/cluster.conf")
     assert tool(n1, "addnode", "-n", "4", "-a", "n4-priv", "n4").code == 0
     assert 'post_join_delay="60"' in n1.read("/etc/cluster/cluster.conf")
-    done = tool(n1, "delnode", "n4")
-    assert done.code == 0 and "on n4, take the services' disks out of /etc/fstab" in done.err, done
+    assert tool(n1, "delnode", "n4").code == 0
 
 
 def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):

@@ -5,7 +5,8 @@ import re
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_disk, lab_postgres, lab_systemd, wait_for
-from hawserlab.lab_agents import is_mounted, sh
+from hawserlab.lab_agents import STAGE, is_mounted, sh
+from hawserlab.lab_state import read_file
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 DISK = '<fs name="data" device="/var/disk" mountpoint="/var/my-data" fstype="ext4"/>'
@@ -86,6 +87,46 @@ def test_nothing_of_a_service_starts_at_boot(cluster):
     assert "at each boot" not in problems(n2)
     sh(n1, "systemctl disable hawser.target")
     assert "systemctl disable nginx.service" in problems(n2)
+
+
+@pytest.mark.parametrize("kind", ["fstab", "unit"])
+def test_a_machine_that_has_left_mounts_no_disk_at_boot(cluster, kind):
+    n1, n2 = cluster.lab.nodes
+    unit = UNITS + r"var-my\x2ddata.mount"
+
+    def reboot():
+        boots = n2.boots()
+        sh(n2, "systemctl --no-block reboot")
+        wait_for(lambda: n2.boots() > boots and n2.is_up() and is_active(n2, "multi-user.target"), "the reboot",
+                 timeout=150)
+
+    def remove_package():
+        n2.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
+        return n2.run("sh", "/var/prerm", "remove")
+
+    assert put(n1, DISK).code == 0
+    cluster.wait_service("service:s", owner="n1")
+    if kind == "fstab":
+        n2.write("/etc/fstab", "/var/disk /var/my-data ext4 defaults 0 0\n")
+    else:
+        n2.write(unit, "[Mount]\nWhat=/var/disk\nWhere=/var/my-data\n")
+    n2.write(UNITS + "backup.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
+    n2.write(UNITS + "own.service", SLEEPER)
+    sh(n2, "systemctl enable backup own; systemctl disable --now hawser.target")
+    sh(n2, "find /etc/cluster /var/lib/hawser -mindepth 1 -delete")
+    reboot()
+    assert is_active(n2, "own") and not is_active(n2, "backup") and not is_mounted(n2, "/var/my-data")
+    done = remove_package()
+    assert done.code and "/var/my-data" in done.err and "rm /etc/hawser-disks" in done.err, done
+
+    if kind == "fstab":
+        sh(n2, "mkdir /var/own; echo /var/own /var/my-data none bind 0 0 >/etc/fstab")
+    else:
+        sh(n1, "clusvcadm -d s")
+        sh(n2, "rm /etc/hawser-disks")
+    reboot()
+    assert is_active(n2, "backup") and is_mounted(n2, "/var/my-data")
+    assert remove_package().code == 0
 
 
 def test_ports_of_all_servers_and_spellings(cluster):

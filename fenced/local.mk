@@ -19,6 +19,7 @@ FDOM_SOURCES = \
 	fenced/core/machine/fenced_quorum.c fenced/core/machine/fenced_services.c fenced/core/machine/fenced_snapshot.c \
 	fenced/core/machine/fenced_storage.c fenced/core/machine/fenced_victims.c fenced/core/machine/fenced_view.c \
 	fenced/core/machine/fenced_yield.c fenced/core/machine/fenced_self_report.c fenced/core/machine/fenced_return.c \
+	fenced/core/machine/fenced_manual.c \
 	fenced/core/exec/fenced_agent.c fenced/core/exec/fenced_check.c fenced/core/exec/fenced_describe.c \
 	fenced/core/exec/fenced_exec.h fenced/core/exec/fenced_exec_priv.h fenced/core/exec/fenced_learn.c \
 	fenced/core/exec/fenced_prepare.c fenced/core/exec/fenced_probe.c fenced/core/exec/fenced_reports.c \
@@ -67,6 +68,12 @@ test_fenced_run_LDADD = libfdom.la $(CMOCKA_LIBS)
 test_fenced_methods_SOURCES = tests/unit/fenced/test_fenced_methods.c
 test_fenced_methods_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_methods_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_fenced_manual
+TESTS += test_fenced_manual
+test_fenced_manual_SOURCES = tests/unit/fenced/test_fenced_manual.c $(FDOM_WORLD)
+test_fenced_manual_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_manual_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fenced_report
 TESTS += test_fenced_report

@@ -292,6 +292,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		d->local.stateful = true;
 	if (d->local.end_waits && !fdom_holder(d))
 		end_in_order(d);
+	fdom_manual_progress(d);
 	fdom_report_progress(d);
 	fdom_gone_progress(d);
 	fdom_victims_only(d);

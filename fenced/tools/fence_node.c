@@ -45,8 +45,8 @@ struct fence_node {
 	struct fence_local local;
 	struct fdom_evidence evidence;
 	struct fdom_targets switched, found_off;
-	uint64_t begun_ms; /* of the last method, and its power devices */
-	char power[128];
+	uint64_t hit_ms; /* the last method has hit a node that ran by then */
+	char power[128]; /* its power devices */
 };
 
 static void list_args(const struct fence_step *s, struct clu_buf *ret)
@@ -242,6 +242,26 @@ static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *metho
 	return does_not_count(f, m, doubt);
 }
 
+static bool leaves_power_off(const struct fence_method *method)
+{
+	for (const struct fence_step *s = method->steps; s < method->steps + method->n_steps; s++)
+		if (s->cuts && !(s->cuts & FENCE_CUTS_POWER && s->leaves_off))
+			return false;
+	return true;
+}
+
+/* A node that has come up meanwhile is off too, and must not be fenced again. After a reboot it may be the next boot. */
+static bool announce_and_cut_off(struct fence_node *f, unsigned m, struct fence_method *method)
+{
+	struct clu_client *announcement = f->tell ? fence_node_announce(f->node) : NULL;
+	bool is_fenced = cut_off(f, m, method);
+
+	if (announcement && leaves_power_off(method))
+		f->hit_ms = fenced_ask_now_ms();
+	clu_client_close(announcement);
+	return is_fenced;
+}
+
 /* Methods in order until one succeeds with all its devices. 0, 1 failed. */
 static int do_fence(struct fence_node *f, const struct fence_plan *p)
 {
@@ -258,7 +278,7 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 		if (ok && f->local.two_node && !f->force &&
 			!fence_node_await_turn(clu_conf_node_id(f->local.conf, f->node), f->node))
 			return 1;
-		f->begun_ms = fenced_ask_now_ms();
+		f->hit_ms = fenced_ask_now_ms();
 		fence_method_power(method, f->power, sizeof(f->power));
 		if (ok && method->cuts == FENCE_CUTS_WATCHDOG) {
 			ok = fence_node_by_lease(f->node);
@@ -268,7 +288,7 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			f->tell = false;
 			return 0;
 		}
-		if (ok && can_run(f, m, method) && cut_off(f, m, method)) {
+		if (ok && can_run(f, m, method) && announce_and_cut_off(f, m, method)) {
 			restore(f, p, m);
 			return 0;
 		}
@@ -346,7 +366,7 @@ static int finish_fence(const struct fence_node *f, int r)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 
-	if (!r && f->tell && fence_node_tell(f->node, f->begun_ms, f->power, &errs) == 0)
+	if (!r && f->tell && fence_node_tell(f->node, f->hit_ms, f->power, &errs) == 0)
 		r = !fence_node_await_storage(f->node, &errs);
 	verdict(f, r ? LOG_ERR : LOG_NOTICE, "%s", r ? "failed" : "success");
 	fputs(clu_buf_text(&errs), stderr);

@@ -8,8 +8,27 @@
 
 #define CONFIRM_MS 60000 /* more than token and consensus of a large cluster */
 #define STORAGE_WAIT_MS 60000
+#define ANNOUNCE_MS 500 /* a fenced that hangs must not hold up a fencing by hand */
 
-int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, struct clu_buf *said)
+struct clu_client *fence_node_announce(const char *node)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	struct clu_buf packed = CLU_BUF_INIT;
+	struct clu_client *c = NULL;
+	uint64_t tag;
+	void *room;
+
+	q.verb = (char *)"manual";
+	q.node = (char *)node;
+	room = clu_buf_grow(&packed, hawser__fenced_request__get_packed_size(&q));
+	if (room && clu_client_connect("fenced", ANNOUNCE_MS, 0, &c) == 0 &&
+		clu_client_post(c, room, hawser__fenced_request__pack(&q, room), &tag) < 0)
+		c = clu_client_close(c);
+	clu_buf_free(&packed);
+	return c;
+}
+
+int fence_node_tell(const char *node, uint64_t hit_ms, const char *power, struct clu_buf *said)
 {
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -21,7 +40,7 @@ int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, stru
 	} else {
 		q.verb = (char *)"external";
 		q.node = (char *)node;
-		q.at_ms = begun_ms;
+		q.at_ms = hit_ms;
 		q.power = (char *)power;
 		r = fenced_ask_request(c, &q, CONFIRM_MS, NULL, &errs);
 		clu_client_close(c);

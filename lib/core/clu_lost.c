@@ -27,12 +27,22 @@ const Hawser__FencedDone *clu_lost_last(const Hawser__FencedNews *news, uint32_t
 	return NULL;
 }
 
-bool clu_lost_in_domain(const Hawser__FencedNews *news, uint32_t nodeid)
+static bool lists(const uint32_t *ids, size_t n, uint32_t nodeid)
 {
-	for (size_t i = 0; news && i < news->n_members; i++)
-		if (news->members[i] == nodeid)
+	for (size_t i = 0; i < n; i++)
+		if (ids[i] == nodeid)
 			return true;
 	return false;
+}
+
+bool clu_lost_in_domain(const Hawser__FencedNews *news, uint32_t nodeid)
+{
+	return news && lists(news->members, news->n_members, nodeid);
+}
+
+bool clu_lost_is_kept_out(const Hawser__FencedNews *news, uint32_t nodeid)
+{
+	return news && lists(news->kept_out, news->n_kept_out, nodeid);
 }
 
 bool clu_lost_is_fencing(const char *how)

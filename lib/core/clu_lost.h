@@ -28,6 +28,9 @@ const Hawser__FencedDone *clu_lost_last(const Hawser__FencedNews *news, uint32_t
 /* The node is in the fence domain, so fenced fences it without being asked. */
 bool clu_lost_in_domain(const Hawser__FencedNews *news, uint32_t nodeid);
 
+/* The node may not join the fence domain yet, since fence_node runs against it. */
+bool clu_lost_is_kept_out(const Hawser__FencedNews *news, uint32_t nodeid);
+
 /* The node was fenced, and has not been back since. */
 bool clu_lost_is_off(const Hawser__FencedNews *news, uint32_t nodeid);
 

@@ -50,6 +50,11 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	}
 	if (n->member)
 		return 0;
+	if (n->manual_fencer) {
+		*why = "fence_node runs against this node on another one, and may still switch it off";
+		fdom_join_again(d, from);
+		return -EINPROGRESS;
+	}
 	/* Whom the creator saw when it said this may be gone by now, and would be no victim. */
 	if (!d->domain.master && m->view_no != d->domain.view_no)
 		return -ESTALE;
@@ -83,7 +88,7 @@ static void wait_for_unmet(struct fdom *d)
 			fdom_pair_race(d, n, fdom_pair_unmet(d, n));
 }
 
-static void on_leave(struct fdom *d, uint32_t from)
+void fdom_on_leave(struct fdom *d, uint32_t from)
 {
 	struct fdom_node *n = fdom_edit(d, from);
 
@@ -285,7 +290,7 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		r = on_join(d, msg->from, m, &why);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_LEAVE:
-		on_leave(d, msg->from);
+		fdom_on_leave(d, msg->from);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_VICTIM:
 		r = on_victim(d, msg->from, m, &why);
@@ -313,6 +318,9 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		break;
 	case HAWSER__FDOM_KIND__FDOM_REPORT:
 		fdom_on_report(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_MANUAL:
+		fdom_on_manual(d, msg->from, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_CHECK: /* changes no replicated state */
 		break;

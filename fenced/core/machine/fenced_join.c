@@ -30,6 +30,12 @@ void fdom_send_join(struct fdom *d, uint64_t token)
 	fdom_join_progress(d);
 }
 
+void fdom_join_again(struct fdom *d, uint32_t nodeid)
+{
+	if (nodeid == d->self && d->local.join.wanted && !d->local.join.due)
+		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
+}
+
 void fdom_join_progress(struct fdom *d)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);
@@ -38,7 +44,8 @@ void fdom_join_progress(struct fdom *d)
 		d->local.ring.quorum.seq < d->local.ring.view.seq)
 		return;
 	/* A tool asks again by itself. */
-	if (!d->local.join.token && self && (self->v.proof.how != FDOM_H_NONE || self->v.report == FDOM_REPORT_RESTARTED))
+	if (!d->local.join.token && self &&
+		(self->v.proof.how != FDOM_H_NONE || self->v.report == FDOM_REPORT_RESTARTED || self->manual_fencer))
 		return;
 	d->local.join.due = false;
 	send_join(d, d->local.join.token);

@@ -31,6 +31,11 @@ void fdom_join_progress(struct fdom *d);
 void fdom_join_drop(struct fdom *d);
 void fdom_leave_progress(struct fdom *d, bool agents_run);
 
+/* fenced_manual.c */
+bool fdom_manual_add(struct fdom *d, uint64_t client, uint32_t nodeid); /* false: there are too many */
+void fdom_manual_gone(struct fdom *d, uint64_t client);
+void fdom_manual_progress(struct fdom *d);
+
 /* fenced_yield.c */
 void fdom_yield_progress(struct fdom *d, bool agents_run);
 uint64_t fdom_yield_due(const struct fdom *d, const struct fdom_node *n); /* when the master gives n up */

@@ -55,6 +55,7 @@ void fdom_return_downgrade(struct fdom *d)
 	for (struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
 		n->v.report = FDOM_REPORT_NONE;
 		n->done.stopped = n->arbitrated = false;
+		n->manual_fencer = 0;
 	}
 }
 

@@ -135,6 +135,7 @@ void fdom_report_merged(struct fdom *d)
 	m.victim_seq = d->local.report.highest_seq;
 	m.done_us = d->wall_us;
 	fdom_send(d, &m);
+	fdom_manual_progress(d); /* before the report, which may complete the domain */
 	fdom_report_progress(d);
 	if (d->local.join.wanted && !d->local.stateful)
 		fdom_send_join(d, 0);

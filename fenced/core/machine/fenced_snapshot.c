@@ -13,6 +13,7 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->present = n->present;
 	s->member = n->member;
 	s->external = n->external;
+	s->manual_fencer = n->manual_fencer;
 	s->standing = n->standing;
 	s->yields = n->yields;
 	s->serves = n->serves;
@@ -83,6 +84,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.present = s->present,
 		.member = s->member,
 		.external = s->external,
+		.manual_fencer = s->manual_fencer,
 		.standing = s->standing,
 		.serves = s->serves,
 		.served = s->served,
@@ -156,7 +158,7 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 	d->domain.master = s->master;
 	d->domain.first = s->first;
 	d->local.pair.give = FDOM_GIVE_NONE;
-	d->local.lease.under_way = d->local.report.under_way = false;
+	d->local.lease.under_way = d->local.report.under_way = d->local.manual.under_way = false;
 	d->domain.complete = s->complete;
 	d->domain.view_no = s->view_no;
 	d->domain.count_no = s->count_no;

@@ -134,9 +134,8 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	else
 		fdom_expel_fenced(d, n);
 	/* The node was a member before the split or the merge. A tool that has asked since may have given up. */
-	if ((done->stopped || (back && d->local.report.merged)) && n->nodeid == d->self && d->local.join.wanted &&
-		!d->local.join.due)
-		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
+	if (done->stopped || (back && d->local.report.merged))
+		fdom_join_again(d, n->nodeid);
 	d->changed = true;
 	fdom_delay_restart(d);
 }

@@ -15,6 +15,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	n->v.report = FDOM_REPORT_NONE;
 	n->local->renewal = (struct fdom_renewal){ 0 };
 	fdom_expel_left(d, n, how);
+	fdom_manual_left(d, n->nodeid);
 	d->changed = true;
 	if (how == CLU_LEFT_CLEAN) {
 		if (n->member)
@@ -160,9 +161,12 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 			n->incarnation = v->members[i].incarnation;
 		}
 	}
-	for (unsigned i = 0; i < d->domain.n_nodes; i++)
-		if (!in_view(v, d->domain.nodes[i].nodeid))
-			d->domain.nodes[i].present = d->domain.nodes[i].yields = false;
+	for (struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		if (in_view(v, n->nodeid))
+			continue;
+		n->present = n->yields = false;
+		fdom_manual_left(d, n->nodeid);
+	}
 	if (v->first && d->local.admitted)
 		merged = true; /* a member a second time, without having left: the state was replaced */
 	d->local.admitted = true;

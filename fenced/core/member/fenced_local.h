@@ -171,6 +171,15 @@ struct fdom_hold {
 	char who[64];
 };
 
+/* The runs of fence_node on this node (fenced_manual.c). */
+struct fdom_manual {
+	struct fdom_manual_run {
+		uint64_t client; /* 0 = free */
+		uint32_t nodeid;
+	} runs[CLU_MAX_NODES];
+	bool under_way; /* our MANUAL */
+};
+
 /* The storage server of this node. */
 struct fdom_storage {
 	uint64_t client; /* its open request; 0 = no server is connected */
@@ -302,6 +311,7 @@ struct fdom_local {
 	struct fdom_peer peer;
 	struct fdom_pending pending[FDOM_MAX_PENDING];
 	struct fdom_hold holds[FDOM_MAX_HOLDS];
+	struct fdom_manual manual;
 	struct fdom_storage storage;
 	struct fdom_pair pair;
 	struct fdom_lease lease;

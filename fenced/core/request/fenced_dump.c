@@ -22,6 +22,8 @@ static void dump_node(const struct fdom_node *n, struct clu_buf *ret)
 		clu_buf_printf(ret, "proof %u how=%s master=%u\n", n->nodeid, fdom_how_names[n->v.proof.how], n->v.proof.master);
 	if (n->v.report != FDOM_REPORT_NONE)
 		clu_buf_printf(ret, "report %u state=%d\n", n->nodeid, (int)n->v.report);
+	if (n->manual_fencer)
+		clu_buf_printf(ret, "manual %u fencer=%u\n", n->nodeid, n->manual_fencer);
 	if (n->served)
 		clu_buf_printf(ret, "served %u\n", n->nodeid);
 	if (n->done.how != FDOM_H_NONE)

@@ -9,6 +9,7 @@
 void fdom_client_gone(struct fdom *d, uint64_t client)
 {
 	fdom_hold_gone(d, client);
+	fdom_manual_gone(d, client);
 	fdom_storage_gone(d, client);
 	fdom_check_client_gone(d, client);
 	fdom_pending_gone(d, client);
@@ -78,17 +79,34 @@ static void hold(struct fdom *d, const struct clu_request *r, const char *who)
 		fdom_news_reply(d, r->client, -EAGAIN, "too many daemons rely on the fence domain already");
 }
 
+/* 0: there is none, and the client has its answer. */
+static uint32_t node_of(struct fdom *d, const struct clu_request *r, const Hawser__FencedRequest *q)
+{
+	uint32_t nodeid = q->nodeid ? q->nodeid : fdom_resolve(d, q->node);
+
+	if (nodeid && (fdom_find(d, nodeid) || (d->conf && clu_conf_node_name(d->conf, nodeid))))
+		return nodeid;
+	fdom_news_reply(d, r->client, -ENOENT, "no such node in cluster.conf; see cman_tool nodes");
+	return 0;
+}
+
+static void manual(struct fdom *d, const struct clu_request *r, const Hawser__FencedRequest *q)
+{
+	uint32_t nodeid = node_of(d, r, q);
+
+	if (nodeid && !fdom_manual_add(d, r->client, nodeid))
+		fdom_news_reply(d, r->client, -EAGAIN, "too many runs of fence_node are under way on this node");
+}
+
 static void about_node(struct fdom *d, const struct clu_request *r, const Hawser__FencedRequest *q, Hawser__FdomKind kind)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
-	uint32_t nodeid = q->nodeid ? q->nodeid : fdom_resolve(d, q->node);
+	uint32_t nodeid = node_of(d, r, q);
 	const struct fdom_node *n;
 	char why[FDOM_TEXT];
 
-	if (!nodeid || (!fdom_find(d, nodeid) && !(d->conf && clu_conf_node_name(d->conf, nodeid)))) {
-		fdom_news_reply(d, r->client, -ENOENT, "no such node in cluster.conf; see cman_tool nodes");
+	if (!nodeid)
 		return;
-	}
 	if (!d->local.admitted) {
 		fdom_news_reply(d, r->client, -EAGAIN, "fenced is still joining its group; try again");
 		return;
@@ -131,6 +149,8 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 		leave(d, r);
 	else if (!strcmp(q->verb, "hold"))
 		hold(d, r, q->why);
+	else if (!strcmp(q->verb, "manual"))
+		manual(d, r, q);
 	else if (!strcmp(q->verb, "storage"))
 		fdom_storage_report(d, r->client, q);
 	else if (!strcmp(q->verb, "services") || !strcmp(q->verb, "fitness"))

@@ -77,6 +77,7 @@ struct fdom_node {
 	bool present; /* its daemon is in the group */
 	bool member; /* of the domain */
 	bool external; /* fenced by hand while present: answers its coming loss */
+	uint32_t manual_fencer; /* the node on which fence_node runs its agents now; 0 = none */
 	bool standing; /* its last failure was dealt with, and it was not back since */
 	/*
 	 * It may run agents that the present state knows nothing of: it was master and was made a

@@ -23,7 +23,7 @@ static const char *wait_state(const struct fdom *d)
  */
 struct news {
 	Hawser__FencedNews n;
-	uint32_t members[FDOM_MAX_NODES];
+	uint32_t members[FDOM_MAX_NODES], kept_out[FDOM_MAX_NODES];
 	Hawser__FencedVictim victim[FDOM_MAX_NODES], *victims[FDOM_MAX_NODES];
 	Hawser__FencedDone done[FDOM_MAX_NODES], *dones[FDOM_MAX_NODES];
 	Hawser__FencedNode node[FDOM_MAX_NODES], *nodes[FDOM_MAX_NODES];
@@ -110,6 +110,8 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 	o->victim = n->v.state != FDOM_V_NONE;
 	if (n->member)
 		w->members[w->n.n_members++] = nodeid;
+	else if (n->manual_fencer)
+		w->kept_out[w->n.n_kept_out++] = nodeid;
 	if (o->victim)
 		news_victim(d, w, n, name);
 	if (n->done.how != FDOM_H_NONE)
@@ -123,6 +125,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 
 	hawser__fenced_news__init(&w->n);
 	w->n.members = w->members;
+	w->n.kept_out = w->kept_out;
 	w->n.victims = w->victims;
 	w->n.done = w->dones;
 	w->n.nodes = w->nodes;

@@ -102,6 +102,9 @@ void rg_ask_fence_due(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		struct rg_node *n = &rg->cluster.nodes[i];
 
+		/* It cannot get ready before it may join the fence domain, so its time begins then. */
+		if (n->lost && n->present && clu_lost_is_kept_out(rg->fence, n->nodeid))
+			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 		/*
 		 * Where sides of a split meet, word of quorum waits for a greeting of all: one that hangs must not
 		 * hold up its end.

@@ -44,6 +44,11 @@ int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uin
 	return confirms;
 }
 
+int clu_client_post(struct clu_client *c, const void *req, size_t len, uint64_t *ret_tag)
+{
+	return -EPIPE;
+}
+
 int clu_client_subscribe(struct clu_client *c, uint32_t deadline_ms)
 {
 	return 0;

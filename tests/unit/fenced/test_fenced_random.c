@@ -19,6 +19,7 @@
 
 static struct fw_world w;
 static uint64_t rng;
+static uint64_t fence_node_of[FW_NODES + 1]; /* its client; 0: none runs there */
 
 static unsigned rnd(unsigned n)
 {
@@ -35,11 +36,31 @@ static void operator_acts(uint32_t id, uint32_t about)
 		return;
 	if (rnd(2)) {
 		fw_crash(&w, about);
-		fw_ask(&w, id, rnd(2) ? "ack" : "external", about, true);
+		if (w.n[id].daemon) /* the crash may have let its own fencing go on */
+			fw_ask(&w, id, rnd(2) ? "ack" : "external", about, true);
 	} else {
 		fw_ask(&w, id, "external", about, true);
 		fw_crash(&w, about);
 	}
+}
+
+static void end_fence_node(uint32_t id)
+{
+	if (fence_node_of[id] && w.n[id].daemon) {
+		fw_event(&w, id, &(struct clu_event){ .type = CLU_EV_CLIENT_GONE, .u.client = fence_node_of[id] });
+		fw_pump(&w);
+	}
+	fence_node_of[id] = 0;
+}
+
+static void toggle_fence_node(uint32_t id)
+{
+	if (fence_node_of[id] || !w.n[id].daemon) {
+		end_fence_node(id);
+		return;
+	}
+	fw_ask(&w, id, "manual", 1 + rnd(w.count), true);
+	fence_node_of[id] = w.next_client;
 }
 
 static void one_step(void)
@@ -47,7 +68,7 @@ static void one_step(void)
 	uint32_t id = 1 + rnd(w.count);
 	struct fw_node *n = &w.n[id];
 
-	switch (rnd(14)) {
+	switch (rnd(15)) {
 	case 0:
 		if (n->up)
 			fw_crash(&w, id);
@@ -95,6 +116,9 @@ static void one_step(void)
 	case 11:
 		operator_acts(id, 1 + rnd(w.count));
 		break;
+	case 12:
+		toggle_fence_node(id);
+		break;
 	default:
 		fw_advance(&w, rnd(8000));
 		break;
@@ -104,6 +128,8 @@ static void one_step(void)
 static void settle(void)
 {
 	w.agent = FW_OK;
+	for (unsigned i = 1; i <= w.count; i++)
+		end_fence_node(i);
 	for (unsigned i = 1; i <= w.count; i++)
 		fw_side(&w, i, 0);
 	fw_change(&w);
@@ -124,6 +150,7 @@ static void settle(void)
 	for (unsigned i = 1; i <= w.count; i++) {
 		fw_ask(&w, i, "info", 0, false);
 		assert_int_equal(w.n[i].news->n_victims, 0);
+		assert_int_equal(fdom_find(w.n[i].d, i)->manual_fencer, 0);
 	}
 }
 

@@ -86,6 +86,7 @@ struct world {
 	const char *watchdog;		/* why fenced has not armed it; NULL: there is none */
 	unsigned waits_logged;		/* reasons for not taking part */
 	bool outside;			/* fenced is not in the domain yet */
+	uint32_t kept_out;		/* the node against which fence_node runs; 0: none */
 	uint32_t strangers;		/* a bit per node: no member of the fence domain */
 	uint32_t back;			/* a bit per node: fenced, and has been back since */
 	uint64_t now_ms;

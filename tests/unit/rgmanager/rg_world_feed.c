@@ -22,6 +22,8 @@ static void fence_news(struct world *w, unsigned to)
 	news.counting = w->watchdog != NULL;
 	news.watchdog = (char *)(w->watchdog ? w->watchdog : "");
 	news.members = members;
+	news.kept_out = &w->kept_out;
+	news.n_kept_out = w->kept_out != 0;
 	news.done = done_list;
 	news.victims = vic_list;
 	for (unsigned n = 1; n <= W_NODES; n++) {

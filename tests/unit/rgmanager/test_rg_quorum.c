@@ -287,9 +287,29 @@ static void a_victim_that_has_booted_anew_gets_time_for_its_rgmanager(void **sta
 	w_free(w);
 }
 
+static void a_node_that_fence_node_keeps_out_is_not_fenced_for_that(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 3);
+	w_crash(w, 1);
+	w->kept_out = 1;
+	w->outside = true;
+	w_up(w, 1);
+	w_fenced(w, 1, "member");
+	w_time(w, 3 * RG_ASK_FENCE_MS);
+	assert_int_equal(w->fence_asked, 0);
+	w->kept_out = 0;
+	w_fenced(w, 1, "member");
+	w_time(w, 2 * RG_ASK_FENCE_MS);
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_node_that_fence_node_keeps_out_is_not_fenced_for_that),
 		cmocka_unit_test(one_without_quorum_disturbs_nobody),
 		cmocka_unit_test(the_one_without_quorum_leaves),
 		cmocka_unit_test(an_old_first_stop_is_repeated_before_it_fails_a_service),

@@ -57,20 +57,25 @@ static const char *also_runs_on(const struct problems *p, const char *name, cons
 static void presence(struct problems *p, const json_t *finding)
 {
 	const char *node = text_of(finding, "node"), *name = text_of(finding, "service");
-	const char *other = *text_of(finding, "remedy") ? also_runs_on(p, name, node) : "";
+	const char *other = also_runs_on(p, name, node), *remedy = text_of(finding, "remedy");
 	const char *verb = text_is(finding, "file", CLU_FOUND_ALL) ? "runs" : "runs in part";
 	json_t *f;
 
 	if (!*text_of(GET(p->state, "cluster"), "maintenance"))
 		return;
-	if (*other) {
+	if (*other && *remedy) {
 		active_twice(p, finding, other);
 		return;
 	}
 	f = problem_add(p, PROBLEM_NOTICE, "changed-by-hand", ABOUT("service", name, "node", node), "%s %s on %s", name,
 		text_is(finding, "file", CLU_FOUND_NOTHING) ? "does not run" : verb, node);
 	problem_cause(f, "%s", text_of(finding, "why"));
-	problem_remedy(f, "at the end of maintenance mode it stays where all of it runs, and is stopped on the other nodes");
+	if (!*other && text_is(finding, "file", CLU_FOUND_PART))
+		problem_remedy(f, "on %s, start the rest or stop that part by hand; until then maintenance mode ends only with --force, "
+				  "which stops the part",
+			node);
+	else
+		problem_remedy(f, "at the end of maintenance mode it stays where all of it runs, and is stopped on the other nodes");
 }
 
 static void findings(struct problems *p)

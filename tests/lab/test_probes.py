@@ -230,6 +230,19 @@ def test_maintenance_shows_what_runs_and_does_not_end_over_a_part(cluster):
     wait_for(lambda: "found running on n2" in n2.log("rgmanager.log"), "the takeover")
 
 
+def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster):
+    n1, n2 = cluster.lab.nodes
+    sh(n1, "ccs_tool maintenance on")
+    put(n1, IP + '<ocf name="web" type="nginx" configfile="/etc/nginx/nginx.conf"/>')
+    sh(n2, "systemctl start nginx")
+    assert n1.run("ccs_tool", "maintenance", "off", timeout=90).code
+    text = problems(n1)
+    assert re.search(r"ocf:web has the agent \S+/nginx", text) and "on n2, start the rest or stop that part" in text
+    sh(n2, "systemctl stop nginx")
+    sh(n1, "ccs_tool maintenance off")
+    cluster.wait_service("service:s")
+
+
 def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):
     n1, n2 = cluster.lab.nodes
     assert put(n1, DISK).code == 0

@@ -86,6 +86,9 @@ generator_PROGRAMS = hawser-generator
 endif
 hawser_generator_SOURCES = agents/resource/boot_generator.c agents/resource/boot_units.c agents/resource/boot_record.c
 hawser_generator_LDADD = librgcore.la libclubase.la
+hawserlibexec_PROGRAMS += hawser-stop-server
+hawser_stop_server_SOURCES = agents/resource/stop_server_main.c agents/resource/boot_units.c agents/resource/preflight_path.c
+hawser_stop_server_LDADD = librgcore.la libclubase.la
 hawserlibexec_PROGRAMS += hawser-boot-disks
 hawser_boot_disks_SOURCES = agents/resource/boot_record_main.c agents/resource/boot_units.c agents/resource/boot_record.c
 hawser_boot_disks_LDADD = librgcore.la libclubase.la

@@ -219,7 +219,7 @@ static void log_agent(const char *type, const struct rg_agent_choice *c)
 
 static void *core_new(void *opt_ctx, const char **why)
 {
-	static char prefetch[PATH_MAX], preflight[PATH_MAX], key[PATH_MAX];
+	static char prefetch[PATH_MAX], preflight[PATH_MAX], stop_server[PATH_MAX], key[PATH_MAX];
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
@@ -250,6 +250,8 @@ static void *core_new(void *opt_ctx, const char **why)
 		snprintf(preflight, sizeof(preflight), "%s/hawser-preflight", clu_path(CLU_PATH_LIBEXEC));
 		snprintf(key, sizeof(key), "%s/corosync.key", clu_path(CLU_PATH_KEYS));
 		options.preflight = preflight;
+		snprintf(stop_server, sizeof(stop_server), "%s/hawser-stop-server", clu_path(CLU_PATH_LIBEXEC));
+		options.stop_server = access("/run/systemd/system", F_OK) == 0 && access(stop_server, X_OK) == 0 ? stop_server : NULL;
 		options.default_key = key;
 		options.cgroup_root = find_cgroup_root();
 		options.skip_idle_agents = true;

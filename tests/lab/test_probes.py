@@ -230,6 +230,30 @@ def test_maintenance_shows_what_runs_and_does_not_end_over_a_part(cluster):
     wait_for(lambda: "found running on n2" in n2.log("rgmanager.log"), "the takeover")
 
 
+@pytest.mark.parametrize("resource, started_by", [("ocf", "cluster"), ("ocf", "unit"), ("native", "cluster")])
+def test_systemd_does_not_bring_a_stopped_server_back(cluster, resource, started_by):
+    n1 = cluster.lab.nodes[0]
+    web = {"native": '<nginx name="web"/>', "ocf": '<ocf name="web" type="nginx" configfile="/etc/nginx/nginx.conf"/>'}
+
+    def state():
+        return sh(n1, "systemctl show --value -p SubState nginx").strip()
+
+    # A unit that fails removes its PIDFile=, which the cluster's server has too.
+    n1.write(UNITS + "nginx.service.d/override.conf", "[Service]\nRestart=always\nRestartSec=900\n" +
+             "PIDFile=\nExecStart=\nExecStart=/bin/false\n" * (started_by == "cluster"))
+    sh(n1, "systemctl daemon-reload")
+    if started_by == "unit":
+        sh(n1, "ccs_tool maintenance on; systemctl start nginx")
+    put(n1, web[resource])
+    if started_by == "unit":
+        sh(n1, "ccs_tool maintenance off")
+    cluster.wait_service("service:s", owner="n1")
+    n1.run("systemctl", "start", "nginx")
+    assert state() == {"cluster": "auto-restart", "unit": "running"}[started_by]
+    sh(n1, "clusvcadm -d s")
+    assert state() in ("dead", "failed")
+
+
 def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster):
     n1, n2 = cluster.lab.nodes
     sh(n1, "ccs_tool maintenance on")

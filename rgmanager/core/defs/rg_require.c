@@ -20,6 +20,7 @@ struct walk {
 	const char *svc;
 	const struct rg_inst *inst;
 	const struct rg_policy *policy;
+	struct clu_buf *units; /* of rg_package_units() */
 	bool after_volumes, after_anything;
 	bool after_disks; /* after a volume that is no volume group; whether one group lies on another is seen on the node */
 	bool after_services, may_run, came_first, has_ipv4, has_ipv6;
@@ -125,6 +126,26 @@ static void require_resource(const struct walk *w, const char *libexec)
 		clu_res_needs(&needs);
 	if (needs.error)
 		w->all->error = needs.error;
+}
+
+static void take_unit(const void *ctx, const struct clu_need *need)
+{
+	const struct walk *w = ctx;
+
+	if (need->question == CLU_Q_BOOT_UNIT)
+		clu_buf_printf(w->units, "%s/", need->arguments);
+}
+
+/* A unit or an init script is stopped through systemd anyway. */
+void rg_package_units(const struct rg_inst *i, const char *libexec, struct clu_buf *ret)
+{
+	const struct walk w = { .inst = i, .units = ret };
+	struct clu_needs needs = { i->type, rg_is_ocf_element(i), .attr = attr_of, .take = take_unit, .ctx = &w };
+
+	if (i->type->kind != CLU_RES_UNIT && i->type->kind != CLU_RES_SCRIPT && has_known_agent(i, libexec))
+		clu_res_needs(&needs);
+	if (needs.error)
+		ret->error = needs.error;
 }
 
 void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec)

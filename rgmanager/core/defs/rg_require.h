@@ -14,6 +14,8 @@ void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
 /* And for every service. may_run: on this node. came_first: a router that has one of its addresses gives way. */
 void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run, bool came_first);
+/* Appends the packages' units that run the same server as the resource, each with a slash behind it. */
+void rg_package_units(const struct rg_inst *i, const char *libexec, struct clu_buf *ret);
 void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, const struct rg_policy *p,
 	const struct rg_inst *i); /* i has a check */
 void rg_require_key(struct rg_requirements *r, const char *path);

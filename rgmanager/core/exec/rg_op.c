@@ -6,6 +6,7 @@
 
 #include "rg_agent_env.h"
 #include "rg_exec_priv.h"
+#include "rg_require.h"
 #include "rg_v7.h"
 
 #define AGAIN_MS 100 /* a step that has to wait is judged again after this time */
@@ -16,9 +17,9 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 {
 	const struct rg_inst *i = st->inst;
 	struct rg_meta_action action = i->actions[st->action], *a = &action;
-	const char *argv[RG_AGENT_ARGV];
-	struct clu_run run = { .argv = argv, .name = i->key, .grace_ms = call->grace_ms };
-	struct clu_buf cgroup = CLU_BUF_INIT;
+	const char *argv[2 + RG_AGENT_ARGV];
+	struct clu_run run = { .name = i->key, .grace_ms = call->grace_ms };
+	struct clu_buf cgroup = CLU_BUF_INIT, units = CLU_BUF_INIT;
 	struct rg_agent_env env;
 
 	/* An operator may have moved what was started here, so a look is a probe on the owner too. */
@@ -35,15 +36,21 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 		rg->error = -ENOMEM;
 		return 0;
 	}
-	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? s->local->op.target : NULL, argv);
+	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? s->local->op.target : NULL, argv + 2);
+	if (rg->opt.stop_server && !strcmp(a->name, "stop"))
+		rg_package_units(i, rg->opt.libexec, &units);
+	argv[0] = rg->opt.stop_server;
+	argv[1] = units.data;
+	run.argv = units.len ? argv : argv + 2;
 	run.id = rg->next_child++;
 	run.env = rg_agent_env_list(&env);
 	run.deadline_ms = call->deadline_ms ? call->deadline_ms : rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
 	rg_cgroup_path(rg, st, &cgroup);
-	rg->error = cgroup.error ? cgroup.error : rg->error;
+	rg->error = cgroup.error ?: units.error ?: rg->error;
 	run.cgroup = cgroup.data;
 	clu_out_run(rg->out, &run);
 	clu_buf_free(&cgroup);
+	clu_buf_free(&units);
 	rg_agent_env_done(&env);
 	return run.id;
 }

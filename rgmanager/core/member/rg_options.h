@@ -42,6 +42,7 @@ struct rg_options {
 	const char *event_path; /* "PATH=..." for them; NULL: the usual one. Not copied. */
 	const char *prefetch; /* the program of rg_prefetch.c; NULL: none is run. Not copied. */
 	const char *preflight; /* the program of rg_preflight.h; NULL: nothing is checked. Not copied. */
+	const char *stop_server; /* hawser-stop-server; NULL: systemd does not run. Not copied. */
 	const char *default_key; /* the cluster's key where cluster.conf names none. Not copied. */
 	const char *shell; /* for probes; NULL: none is run, and this node passes them all. Not copied. */
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */

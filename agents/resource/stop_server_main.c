@@ -36,6 +36,20 @@ struct unit {
 	long main_pid;
 };
 
+/* rgmanager logs an agent's output only if the agent fails. severity: of syslog. */
+static void say(const char *severity, const struct unit *u, const char *text)
+{
+	char line[BOOT_NAME_MAX + 128];
+	const char *const argv[] = { HAWSER_SBIN_DIR "/clulog", "-m", getenv("OCF_RESOURCE_INSTANCE") ?: "stop", "-s", severity, "--",
+		line, NULL };
+	struct clu_buf out = CLU_BUF_INIT;
+
+	snprintf(line, sizeof(line), "%s %s", u->name, text);
+	if (clu_capture(argv, SHOW_S, &out, NULL) != 0)
+		fprintf(stderr, "%s\n", line);
+	clu_buf_free(&out);
+}
+
 static void look(struct unit *u)
 {
 	const char *const argv[] = { systemctl, "show", "-pRestart,ActiveState,MainPID", "--", u->name, NULL };
@@ -44,7 +58,7 @@ static void look(struct unit *u)
 	const char *shown = clu_buf_text(&out), *pid = strstr(shown, "MainPID=");
 
 	if (!answered)
-		fprintf(stderr, "systemd does not tell whether %s would restart the server: see systemctl status\n", u->name);
+		say("4", u, "may restart the server, and systemd does not tell its state: see systemctl status");
 	u->restarts = answered && !strstr(shown, "Restart=no\n") && !strstr(shown, "=inactive\n") && !strstr(shown, "=failed\n");
 	u->is_active = strstr(shown, "=active\n") || strstr(shown, "=reloading\n");
 	u->main_pid = pid ? strtol(strchr(pid, '=') + 1, NULL, 10) : 0;
@@ -57,9 +71,9 @@ static void stop(const struct unit *u)
 	struct clu_buf out = CLU_BUF_INIT;
 
 	if (clu_capture(argv, STOP_S, &out, NULL) == 0)
-		fprintf(stderr, "%s is stopped, since systemd would have restarted the server\n", u->name);
+		say("5", u, "is stopped, since systemd would have restarted the server");
 	else
-		fprintf(stderr, "%s may restart the server, and its stop has not ended well: see systemctl status\n", u->name);
+		say("4", u, "may restart the server, and its stop has not ended well: see systemctl status");
 	clu_buf_free(&out);
 }
 

@@ -252,6 +252,7 @@ def test_systemd_does_not_bring_a_stopped_server_back(cluster, resource, started
     assert state() == {"cluster": "auto-restart", "unit": "running"}[started_by]
     sh(n1, "clusvcadm -d s")
     assert state() in ("dead", "failed")
+    assert "nginx.service is stopped, since systemd would have restarted" in n1.log("rgmanager.log")
 
 
 def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster):

@@ -120,6 +120,9 @@ static void turn_text(const struct fdom *d, const struct fdom_race *r, uint64_t 
 	clu_buf_printf(ret, "two_node_delay: %s; it is fenced within %llu s", why, seconds_until(d, at_ms));
 }
 
+/* corosync begins with a ring of its own, and finds a running peer some seconds later. */
+#define MEETING_MS 10000
+
 static void boot_text(const struct fdom *d, const struct fdom_node *n, const struct fdom_verdict *v, struct clu_buf *ret)
 {
 	const struct fdom_peer *p = &d->local.peer;
@@ -141,8 +144,11 @@ static void boot_text(const struct fdom *d, const struct fdom_node *n, const str
 		clu_buf_printf(ret, "it is not fenced while %s", p->ping_text);
 	else
 		clu_buf_printf(ret, "it is not known whether its addresses answer%s%s", *p->ping_text ? ": " : "", p->ping_text);
-	clu_buf_printf(ret, "; start the cluster there, or run cman_tool check; if it serves nothing, go on alone: fence_node %s",
-		fdom_name(d, n->nodeid));
+	if (d->now_ms < n->local->v.seen_ms + MEETING_MS)
+		clu_buf_str(ret, "; this node has only just started, so it may still meet it; see fence_tool ls in a few seconds");
+	else
+		clu_buf_printf(ret, "; start the cluster there, or run cman_tool check; if it serves nothing, go on alone: fence_node %s",
+			fdom_name(d, n->nodeid));
 }
 
 /* One whose agents run now, while this one's turn has come: they share a device, which serves one at a time. */

@@ -402,6 +402,7 @@ static void boot_alone(const char *cman, const char *daemon)
 static void test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off(void **state)
 {
 	boot_alone("", "");
+	assert_null(strstr(fw_victim(&w, 1, 2)->why, "fence_node"));
 	pass(1, 599, 2);
 	assert_true(!runs(1, "action=off") && !fw_child(&w, 1, 0));
 	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "may be serving"));

@@ -39,6 +39,7 @@ struct fence_node {
 	char failure[256]; /* with brief: the reason of the first device that has failed */
 	bool all_off; /* by a status */
 	bool tell; /* fenced */
+	struct clu_client *announcement; /* NULL: fenced does not know of this run */
 	long wait_s; /* for quorum */
 	bool force; /* unfence without it; fence out of turn */
 	unsigned only_method; /* from 1, 0 = all */
@@ -250,18 +251,6 @@ static bool leaves_power_off(const struct fence_method *method)
 	return true;
 }
 
-/* A node that has come up meanwhile is off too, and must not be fenced again. After a reboot it may be the next boot. */
-static bool announce_and_cut_off(struct fence_node *f, unsigned m, struct fence_method *method)
-{
-	struct clu_client *announcement = f->tell ? fence_node_announce(f->node) : NULL;
-	bool is_fenced = cut_off(f, m, method);
-
-	if (announcement && leaves_power_off(method))
-		f->hit_ms = fenced_ask_now_ms();
-	clu_client_close(announcement);
-	return is_fenced;
-}
-
 /* Methods in order until one succeeds with all its devices. 0, 1 failed. */
 static int do_fence(struct fence_node *f, const struct fence_plan *p)
 {
@@ -288,7 +277,10 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			f->tell = false;
 			return 0;
 		}
-		if (ok && can_run(f, m, method) && announce_and_cut_off(f, m, method)) {
+		if (ok && can_run(f, m, method) && cut_off(f, m, method)) {
+			/* A node that has come up meanwhile is off too. After a reboot it might be the next boot. */
+			if (f->announcement && leaves_power_off(method))
+				f->hit_ms = fenced_ask_now_ms();
 			restore(f, p, m);
 			return 0;
 		}
@@ -415,7 +407,10 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 	case FENCE_PLAN_RECOVER:
 		if (fence_node_lacks_quorum())
 			fprintf(stderr, "fence_node: warning: this node has no quorum, so %s may be healthy and run the services\n", f->node);
-		return finish_fence(f, do_fence(f, p));
+		f->announcement = f->tell ? fence_node_announce(f->node) : NULL;
+		r = do_fence(f, p);
+		f->announcement = clu_client_close(f->announcement);
+		return finish_fence(f, r);
 	case FENCE_PLAN_UNFENCE:
 		r = may_unfence(f, p) ? do_unfence(f, p) : 1;
 		verdict(f, r ? LOG_ERR : LOG_NOTICE, "%s", r ? "failed" : "success");

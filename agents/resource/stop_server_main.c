@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * hawser-stop-server UNIT/UNIT/ AGENT ARGUMENT...: runs the stop of a server that the packages' UNITs can run too, and exits as
- * the agent does. systemd must not bring that server back, or it would open the disk before the unmount, or the folder below it.
+ * hawser-stop-server UNIT/UNIT/ AGENT ARGUMENT...: runs the stop or demotion of a server that the packages' UNITs can run too,
+ * and exits as the agent does. systemd must not bring that server back: it would open the disk before the unmount, or the folder
+ * below it.
  *
  * A unit with Restart= comes back in two ways. It has failed beside the cluster's server, and tries again and again.
  * Or it had started the server that the agent ends. Any other unit is left alone.
@@ -58,7 +59,7 @@ static void look(struct unit *u)
 	const char *shown = clu_buf_text(&out), *pid = strstr(shown, "MainPID=");
 
 	if (!answered)
-		say("4", u, "may restart the server, and systemd does not tell its state: see systemctl status");
+		say("4", u, "may restart the server, since systemctl has not told its state; stop it if it has Restart=");
 	u->restarts = answered && !strstr(shown, "Restart=no\n") && !strstr(shown, "=inactive\n") && !strstr(shown, "=failed\n");
 	u->is_active = strstr(shown, "=active\n") || strstr(shown, "=reloading\n");
 	u->main_pid = pid ? strtol(strchr(pid, '=') + 1, NULL, 10) : 0;
@@ -73,7 +74,7 @@ static void stop(const struct unit *u)
 	if (clu_capture(argv, STOP_S, &out, NULL) == 0)
 		say("5", u, "is stopped, since systemd would have restarted the server");
 	else
-		say("4", u, "may restart the server, and its stop has not ended well: see systemctl status");
+		say("4", u, "may restart the server, since systemctl has failed to stop it in time; see its journal");
 	clu_buf_free(&out);
 }
 
@@ -127,7 +128,8 @@ int main(int argc, char **argv)
 			stop(u);
 		watches |= u->restarts && u->is_active;
 	}
-	if (!watches) {
+	/* After a demotion the agent's own server runs, and the unit's ExecStop= would end it. */
+	if (!watches || strcmp(argv[argc - 1], "stop") != 0) {
 		execv(argv[2], argv + 2);
 		return cannot_run(argv[2], errno);
 	}

@@ -37,7 +37,7 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 		return 0;
 	}
 	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? s->local->op.target : NULL, argv + 2);
-	if (rg->opt.stop_server && !strcmp(a->name, "stop"))
+	if (rg->opt.stop_server && (!strcmp(a->name, "stop") || !strcmp(a->name, "demote")))
 		rg_package_units(i, rg->opt.libexec, &units);
 	argv[0] = rg->opt.stop_server;
 	argv[1] = units.data;

@@ -54,23 +54,37 @@ static const char *also_runs_on(const struct problems *p, const char *name, cons
 	return is_set(problems_find(GET(p->outlook, "nodes"), "name", owner), "checked") ? owner : "";
 }
 
+/* No node would keep the service, so ccs_tool refuses to end maintenance mode over a part (ccs_veto.c). */
+static bool is_orphaned(const struct problems *p, const char *name)
+{
+	bool is_owned = !text_is(problems_find(p->services, "name", name), "owner", "none");
+	const json_t *o;
+
+	EACH(o, GET(p->outlook, "findings")) {
+		if (text_is(o, "service", name) && text_is(o, "file", CLU_FOUND_ALL))
+			return false;
+		is_owned &= !(text_is(o, "service", name) && text_is(o, "file", CLU_FOUND_NOTHING));
+	}
+	return !is_owned;
+}
+
 static void presence(struct problems *p, const json_t *finding)
 {
 	const char *node = text_of(finding, "node"), *name = text_of(finding, "service");
-	const char *other = also_runs_on(p, name, node), *remedy = text_of(finding, "remedy");
+	const char *other = *text_of(finding, "remedy") ? also_runs_on(p, name, node) : "";
 	const char *verb = text_is(finding, "file", CLU_FOUND_ALL) ? "runs" : "runs in part";
 	json_t *f;
 
 	if (!*text_of(GET(p->state, "cluster"), "maintenance"))
 		return;
-	if (*other && *remedy) {
+	if (*other) {
 		active_twice(p, finding, other);
 		return;
 	}
 	f = problem_add(p, PROBLEM_NOTICE, "changed-by-hand", ABOUT("service", name, "node", node), "%s %s on %s", name,
 		text_is(finding, "file", CLU_FOUND_NOTHING) ? "does not run" : verb, node);
 	problem_cause(f, "%s", text_of(finding, "why"));
-	if (!*other && text_is(finding, "file", CLU_FOUND_PART))
+	if (text_is(finding, "file", CLU_FOUND_PART) && is_orphaned(p, name))
 		problem_remedy(f, "on %s, start the rest or stop that part by hand; until then maintenance mode ends only with --force, "
 				  "which stops the part",
 			node);

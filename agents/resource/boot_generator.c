@@ -10,6 +10,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
 #include <stdio.h>
@@ -48,7 +49,7 @@ static void guard(const struct boot_unit *unit)
 	snprintf(path, sizeof(path), "%s.d/50-hawser-guard.conf", unit->name);
 	f = fopen(path, "ae");
 	if (f)
-		fprintf(f, "# Only Hawser mounts the disk of a service: see rgmanager(8).\n[Unit]\nAssertPathIsMountPoint=|%s\n",
+		fprintf(f, "# Only Hawser mounts the disk of a service: see " BOOT_RECORD ".\n[Unit]\nAssertPathIsMountPoint=|%s\n",
 			strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
 	if (f && fclose(f) == 0)
 		return;
@@ -96,30 +97,27 @@ static void hold(const struct boot_units *units, const char *unit)
 		make_link(other, "wants", unit, path);
 }
 
-/* false: the file is missing or cannot be read. */
-static bool read_services(struct boot_units *ret)
+static void read_services(struct boot_units *ret)
 {
 	int r = boot_units_read(ret);
 
-	if (r == 0)
-		return true;
-	boot_units_free(ret);
-	if (r == -ENOENT)
-		return false;
+	if (r < 0)
+		boot_units_free(ret);
+	if (r == 0 || r == -ENOENT)
+		return;
 	fprintf(stderr, "hawser-generator: %s cannot be read (%s), so units of services may start at boot: run ccs_config_validate\n",
 		clu_path(CLU_PATH_CONF), strerror(-r));
 	failed = true;
-	return false;
 }
 
-static void read_record(struct boot_units *ret)
+static void add_record(struct boot_units *units)
 {
-	int r = boot_record_read(ret);
+	size_t first = units->n_disks;
+	int r = boot_record_add(units);
 
-	for (size_t i = 0; i < ret->n_disks; i++)
-		fprintf(stderr, "hawser-generator: systemd will not mount %s, since a cluster may use its disk; "
-				"if no other machine does, remove " BOOT_RECORD "\n",
-			ret->disks[i].folder);
+	for (const struct boot_disk *d = units->disks + first; d < units->disks + units->n_disks; d++)
+		fprintf(stderr, "hawser-generator: systemd will not mount %s, since the cluster %s may use its disk: see " BOOT_RECORD "\n",
+			d->folder, d->cluster);
 	if (r == 0)
 		return;
 	fprintf(stderr, "hawser-generator: " BOOT_RECORD " cannot be read (%s), so a cluster's disk may be mounted twice: "
@@ -128,17 +126,28 @@ static void read_record(struct boot_units *ret)
 	failed = true;
 }
 
+/* systemd discards a generator's output, and the journal may not run yet. */
+static void log_to_kernel(void)
+{
+	int fd = isatty(STDERR_FILENO) ? -1 : open("/dev/kmsg", O_WRONLY | O_CLOEXEC | O_NOCTTY);
+
+	if (fd > STDERR_FILENO && dup2(fd, STDERR_FILENO) >= 0)
+		close(fd);
+}
+
 int main(int argc, char **argv)
 {
 	const bool is_enabled = boot_has_link("multi-user.target", "wants", "hawser.target", false);
-	struct boot_units units;
+	struct boot_units units = { 0 };
 
 	if (argc != 4 || chdir(argv[2]) < 0) {
 		fputs("hawser-generator takes the three folders of systemd.generator(7): systemd runs it\n", stderr);
 		return 2;
 	}
-	if (!is_enabled || !read_services(&units))
-		read_record(&units);
+	log_to_kernel();
+	if (is_enabled)
+		read_services(&units);
+	add_record(&units);
 	for (size_t i = 0; i < units.n; i++) {
 		hold(&units, units.list[i].name);
 		if (*units.list[i].guard)

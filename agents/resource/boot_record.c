@@ -7,15 +7,26 @@
 #include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "clu_store.h"
 
-#define HEAD                                                                                                               \
-	"# Disks of a cluster's services. systemd does not mount them, even while Hawser is disabled: see rgmanager(8).\n" \
-	"# Remove this file when no other machine uses them any more.\n"
+#define ALL "*"
+#define OPTION "cluster="
 
-int boot_record_write(const struct boot_units *units)
+static const char head[] = "# Disks of a cluster's services. systemd does not mount them, even while Hawser is disabled: see rgmanager(8).\n"
+			   "# When no other machine uses them any more: stop Hawser, remove this file, and run systemctl daemon-reload.\n";
+
+static bool put(FILE *f, const char *source, const char *folder, const char *cluster)
+{
+	char option[sizeof(OPTION) + BOOT_NAME_MAX];
+
+	snprintf(option, sizeof(option), OPTION "%s", cluster);
+	return !addmntent(f, &(struct mntent){ (char *)source, (char *)folder, (char *)"none", option, 0, 0 });
+}
+
+int boot_record_write(const struct boot_units *units, bool ccsd_runs)
 {
 	char *text = NULL;
 	size_t len = 0;
@@ -23,33 +34,48 @@ int boot_record_write(const struct boot_units *units)
 	FILE *f;
 	int r;
 
-	if (!units->n_disks)
+	if (!units->n_disks && !ccsd_runs)
 		return access(BOOT_RECORD, F_OK) == 0 && unlink(BOOT_RECORD) < 0 ? -errno : 0;
 	f = open_memstream(&text, &len);
 	if (!f)
 		return -ENOMEM;
-	ok = fputs(HEAD, f) >= 0;
-	for (struct boot_disk *d = units->disks; d < units->disks + units->n_disks && ok; d++)
-		ok = !addmntent(f, &(struct mntent){ d->source, d->folder, (char *)"none", (char *)"noauto", 0, 0 });
+	ok = fputs(head, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster));
+	for (const struct boot_disk *d = units->disks; d < units->disks + units->n_disks && ok; d++)
+		ok = put(f, d->source, d->folder, d->cluster);
 	r = fclose(f) == 0 && ok ? clu_store_write(BOOT_RECORD, text, len, 0644) : -ENOMEM;
 	free(text);
 	return r;
 }
 
-int boot_record_read(struct boot_units *ret)
+/* Without a readable cluster.conf, the other lines are all that is known. */
+static void add_configured(struct boot_units *units)
+{
+	struct boot_units configured;
+
+	(void)boot_units_read(&configured);
+	for (size_t i = 0; i < configured.n_disks; i++)
+		boot_units_add_disk(units, &configured.disks[i]);
+	boot_units_free(&configured);
+}
+
+int boot_record_add(struct boot_units *units)
 {
 	FILE *f = setmntent(BOOT_RECORD, "re");
 
-	*ret = (struct boot_units){ 0 };
 	if (!f)
 		return errno == ENOENT ? 0 : -errno;
 	for (const struct mntent *e; (e = getmntent(f));) {
+		const char *option = strstr(e->mnt_opts, OPTION);
 		struct boot_disk disk;
 
 		snprintf(disk.source, sizeof(disk.source), "%s", e->mnt_fsname);
 		snprintf(disk.folder, sizeof(disk.folder), "%s", e->mnt_dir);
-		boot_units_add_disk(ret, &disk);
+		snprintf(disk.cluster, sizeof(disk.cluster), "%s", option ? option + strlen(OPTION) : "");
+		if (!strcmp(disk.source, ALL) && !*units->cluster)
+			add_configured(units);
+		else if (strcmp(disk.source, ALL) != 0 && (!*units->cluster || strcmp(disk.cluster, units->cluster) != 0))
+			boot_units_add_disk(units, &disk);
 	}
 	endmntent(f);
-	return ret->error;
+	return units->error;
 }

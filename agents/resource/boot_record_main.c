@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * hawser-boot-disks save: writes the record of boot_record.h from cluster.conf, before ccsd starts and after it has stopped.
+ * hawser-boot-disks start|stop: writes the record of boot_record.h from cluster.conf, before ccsd starts and after it has stopped.
  * hawser-boot-disks check: fails if a boot without hawser-generator could mount a recorded disk. The packages ask before their removal.
  */
 #include "config.h"
@@ -12,14 +12,15 @@
 #include "boot_record.h"
 
 /* Without a readable cluster.conf the earlier record stays. ccsd reports the file's faults. */
-static int save(void)
+static int save(bool ccsd_runs)
 {
 	struct boot_units units;
-	int r = boot_units_read(&units) < 0 ? 0 : boot_record_write(&units);
+	int r = boot_units_read(&units) < 0 ? 0 : boot_record_add(&units) ?
+									  : boot_record_write(&units, ccsd_runs);
 
 	boot_units_free(&units);
 	if (r < 0)
-		fprintf(stderr, "hawser: " BOOT_RECORD " cannot be written (%s), so a boot without hawser.target may mount the "
+		fprintf(stderr, "hawser: " BOOT_RECORD " cannot be updated (%s), so a boot without hawser.target may mount the "
 				"services' disks: take them out of /etc/fstab\n",
 			strerror(-r));
 	return r < 0;
@@ -27,18 +28,19 @@ static int save(void)
 
 static int check(void)
 {
-	struct boot_units units;
-	int r = boot_record_read(&units);
+	struct boot_units units = { 0 };
+	int r = boot_record_add(&units);
 	const bool has_disks = units.n_disks;
 
 	if (r < 0)
 		fprintf(stderr, "hawser: " BOOT_RECORD " cannot be read (%s): correct or remove it\n", strerror(-r));
-	for (size_t i = 0; i < units.n_disks; i++)
-		fprintf(stderr, "hawser: this machine can mount %s by %s, which is the disk of a cluster's service\n",
-			units.disks[i].folder, units.disks[i].source);
+	for (const struct boot_disk *d = units.disks; d < units.disks + units.n_disks; d++)
+		fprintf(stderr, "hawser: a service of the cluster %s has its disk on %s, and this machine can mount it too: %s\n",
+			d->cluster, d->folder, d->source);
 	if (has_disks)
-		fputs("hawser: the package stays, since only it keeps a boot from a second mount, which destroys data. Take these disks "
-		      "out of /etc/fstab, or remove their mount units. If no other machine uses them: rm " BOOT_RECORD "\n",
+		fputs("hawser: the package is not removed. Without it, a boot could mount such a disk while another machine uses it.\n"
+		      "hawser: take these disks out of /etc/fstab, or remove their mount units. If no other machine uses them any more:\n"
+		      "hawser: systemctl disable --now hawser.target; rm " BOOT_RECORD "; systemctl daemon-reload\n",
 			stderr);
 	boot_units_free(&units);
 	return r < 0 || has_disks;
@@ -46,10 +48,12 @@ static int check(void)
 
 int main(int argc, char **argv)
 {
-	if (argc == 2 && !strcmp(argv[1], "save"))
-		return save();
-	if (argc == 2 && !strcmp(argv[1], "check"))
+	const char *verb = argc == 2 ? argv[1] : "";
+
+	if (!strcmp(verb, "start") || !strcmp(verb, "stop"))
+		return save(!strcmp(verb, "start"));
+	if (!strcmp(verb, "check"))
 		return check();
-	fputs("hawser-boot-disks: only Hawser's units and packages run this program, with save or check\n", stderr);
+	fputs("hawser-boot-disks: only Hawser's units and packages run this program, with start, stop or check\n", stderr);
 	return 2;
 }

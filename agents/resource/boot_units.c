@@ -200,12 +200,12 @@ static bool add_mount(struct boot_units *units, const char *folder, const char *
 	return true;
 }
 
-static void add_source(struct boot_units *units, const char *source, const char *folder)
+static void add_source(struct boot_units *units, const struct boot_disk *disk, const char *source)
 {
 	struct boot_disk *more;
 
 	for (size_t i = 0; i < units->n_disks; i++)
-		if (!strcmp(units->disks[i].source, source) && !strcmp(units->disks[i].folder, folder))
+		if (!strcmp(units->disks[i].source, source) && !strcmp(units->disks[i].folder, disk->folder))
 			return;
 	more = reallocarray(units->disks, units->n_disks + 1, sizeof(*more));
 	if (!more) {
@@ -213,28 +213,25 @@ static void add_source(struct boot_units *units, const char *source, const char 
 		return;
 	}
 	units->disks = more;
-	snprintf(more[units->n_disks].source, BOOT_NAME_MAX, "%s", source);
-	snprintf(more[units->n_disks++].folder, BOOT_NAME_MAX, "%s", folder);
-}
-
-/* A path, a tag or a server; not "tmpfs" or "none", which other lines have as well. */
-static bool names_a_disk(const char *source)
-{
-	return strpbrk(source, "/=:");
+	more[units->n_disks] = *disk;
+	snprintf(more[units->n_disks++].source, BOOT_NAME_MAX, "%s", source);
 }
 
 /* fstab may have the disk on another folder. It may also have mounts in or from the disk, and a boot fails if those do. */
-static void add_fstab_lines(struct boot_units *units, const char *device, const char *folder)
+static void add_fstab_lines(struct boot_units *units, const struct boot_disk *disk)
 {
+	const char *folder = disk->folder;
 	FILE *f = setmntent("/etc/fstab", "re");
 
 	for (const struct mntent *e; f && (e = getmntent(f));) {
-		const bool has_disk = !strcmp(e->mnt_fsname, device);
+		const bool has_disk = !strcmp(e->mnt_fsname, disk->source);
 
+		mount_path_tidy(e->mnt_dir);
 		if ((has_disk || !strcmp(e->mnt_dir, folder)) && !*units->in_fstab)
 			snprintf(units->in_fstab, sizeof(units->in_fstab), "%.255s", e->mnt_dir);
-		if ((has_disk || !strcmp(e->mnt_dir, folder)) && names_a_disk(e->mnt_fsname))
-			add_source(units, e->mnt_fsname, folder);
+		/* A source such as "tmpfs" is no disk, and other lines have it too. */
+		if ((has_disk || !strcmp(e->mnt_dir, folder)) && strpbrk(e->mnt_fsname, "/=:"))
+			add_source(units, disk, e->mnt_fsname);
 		if (has_disk || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
 			mount_path_below(e->mnt_dir, folder))
 			(void)add_mount(units, e->mnt_dir, folder);
@@ -243,49 +240,27 @@ static void add_fstab_lines(struct boot_units *units, const char *device, const 
 		endmntent(f);
 }
 
-static bool fstab_has(const char *source)
+static void add_mount_unit(struct boot_units *units, const struct boot_disk *disk)
 {
-	FILE *f = setmntent("/etc/fstab", "re");
-	const struct mntent *e = NULL;
+	char name[BOOT_NAME_MAX], file[PATH_MAX];
+	struct stat st;
 
-	while (f && (e = getmntent(f)) && strcmp(e->mnt_fsname, source) != 0)
-		continue;
-	if (f)
-		endmntent(f);
-	return e;
-}
-
-static bool find_mount_unit(const char *folder, char ret[PATH_MAX])
-{
-	char name[BOOT_NAME_MAX];
-
-	for (unsigned i = 0; i < N_INSTALLED && boot_mount_unit(folder, ".mount", name); i++) {
-		struct stat st;
-
-		snprintf(ret, PATH_MAX, "%s/%s", folders[i], name);
-		if (!stat(ret, &st))
-			return S_ISREG(st.st_mode); /* or it is masked */
-	}
-	return false;
-}
-
-static void add_disk(struct boot_units *units, const char *device, const char *folder)
-{
-	char file[PATH_MAX];
-
-	if (!add_mount(units, folder, folder))
+	for (unsigned i = 0; i < N_INSTALLED && boot_mount_unit(disk->folder, ".mount", name); i++) {
+		snprintf(file, sizeof(file), "%s/%s", folders[i], name);
+		if (stat(file, &st) < 0)
+			continue;
+		if (S_ISREG(st.st_mode)) /* or it is masked */
+			add_source(units, disk, file);
 		return;
-	add_fstab_lines(units, device, folder);
-	if (find_mount_unit(folder, file))
-		add_source(units, file, folder);
+	}
 }
 
 void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk)
 {
-	char file[PATH_MAX];
-
-	if (fstab_has(disk->source) || (find_mount_unit(disk->folder, file) && !strcmp(file, disk->source)))
-		add_disk(units, disk->source, disk->folder);
+	if (!add_mount(units, disk->folder, disk->folder))
+		return;
+	add_fstab_lines(units, disk);
+	add_mount_unit(units, disk);
 }
 
 static bool add_resource(void *units, const struct rg_resource *r)
@@ -294,16 +269,18 @@ static bool add_resource(void *units, const struct rg_resource *r)
 	struct visit v = { units, &r->res };
 	struct clu_needs needs = { r->res.type, !strcmp(clu_node_name(r->res.def), CLU_RES_OCF), .attr = attr_of,
 		.take = take_need, .ctx = &v };
-	char path[PATH_MAX];
+	struct boot_disk disk;
 
 	clu_res_needs(&needs);
 	if (needs.error)
 		v.units->error = needs.error;
 	if (!folder)
 		return false;
-	snprintf(path, sizeof(path), "%s", folder);
-	mount_path_tidy(path);
-	add_disk(units, clu_res_value(&r->res, CLU_RES_SUBJECT), path);
+	snprintf(disk.source, sizeof(disk.source), "%s", clu_res_value(&r->res, CLU_RES_SUBJECT) ?: "");
+	snprintf(disk.folder, sizeof(disk.folder), "%s", folder);
+	memcpy(disk.cluster, v.units->cluster, sizeof(disk.cluster));
+	mount_path_tidy(disk.folder);
+	boot_units_add_disk(units, &disk);
 	return false;
 }
 
@@ -343,8 +320,10 @@ int boot_units_read(struct boot_units *ret)
 	struct rg_rm *rm = NULL;
 
 	*ret = (struct boot_units){ .error = clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &faults) };
-	if (!ret->error)
+	if (!ret->error) {
+		snprintf(ret->cluster, sizeof(ret->cluster), "%s", clu_conf_cluster_name(conf) ?: "");
 		ret->error = rg_rm_read(conf, &rm, &faults);
+	}
 	if (!ret->error && !rm->disabled)
 		add_services(ret, rm);
 	rg_rm_free(rm);
@@ -357,4 +336,5 @@ void boot_units_free(struct boot_units *units)
 {
 	free(units->list);
 	free(units->disks);
+	*units = (struct boot_units){ 0 };
 }

@@ -18,6 +18,7 @@ struct boot_unit {
 struct boot_disk {
 	char source[BOOT_NAME_MAX]; /* the first field of its line in fstab, or the file of its mount unit */
 	char folder[BOOT_NAME_MAX]; /* the service's mount point */
+	char cluster[BOOT_NAME_MAX];
 };
 
 struct boot_units {
@@ -25,6 +26,7 @@ struct boot_units {
 	size_t n;
 	struct boot_disk *disks;
 	size_t n_disks;
+	char cluster[BOOT_NAME_MAX]; /* of cluster.conf */
 	char in_fstab[BOOT_NAME_MAX]; /* the first mount point for which fstab has a service's disk; "": none */
 	int error;
 };
@@ -33,7 +35,7 @@ extern const char *const boot_targets[]; /* that every boot reaches; ends with N
 
 int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees them anyway */
 void boot_units_free(struct boot_units *units);
-/* Adds the mounts of a disk that was found earlier, unless its line in fstab or its mount unit is gone. */
+/* Adds the mounts of a disk that was found earlier: any on its folder, and any of its source. */
 void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk);
 bool boot_units_has(const struct boot_units *units, const char *name);
 bool boot_units_guard(const struct boot_units *units, const char *name);

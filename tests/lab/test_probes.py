@@ -89,44 +89,64 @@ def test_nothing_of_a_service_starts_at_boot(cluster):
     assert "systemctl disable nginx.service" in problems(n2)
 
 
-@pytest.mark.parametrize("kind", ["fstab", "unit"])
-def test_a_machine_that_has_left_mounts_no_disk_at_boot(cluster, kind):
+def reboot(node):
+    boots = node.boots()
+    sh(node, "systemctl --no-block reboot")
+    wait_for(lambda: node.boots() > boots and node.is_up() and is_active(node, "multi-user.target"), "the reboot",
+             timeout=150)
+
+
+def remove_package(node):
+    node.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
+    return node.run("sh", "/var/prerm", "remove")
+
+
+@pytest.fixture(name="standby")
+def standby_with_a_backup(cluster):
     n1, n2 = cluster.lab.nodes
-    unit = UNITS + r"var-my\x2ddata.mount"
-
-    def reboot():
-        boots = n2.boots()
-        sh(n2, "systemctl --no-block reboot")
-        wait_for(lambda: n2.boots() > boots and n2.is_up() and is_active(n2, "multi-user.target"), "the reboot",
-                 timeout=150)
-
-    def remove_package():
-        n2.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
-        return n2.run("sh", "/var/prerm", "remove")
-
     assert put(n1, DISK).code == 0
     cluster.wait_service("service:s", owner="n1")
-    if kind == "fstab":
-        n2.write("/etc/fstab", "/var/disk /var/my-data ext4 defaults 0 0\n")
-    else:
-        n2.write(unit, "[Mount]\nWhat=/var/disk\nWhere=/var/my-data\n")
+    n2.write("/etc/fstab", "/var/alias /var/my-data/ ext4 defaults 0 0\n")
     n2.write(UNITS + "backup.service", "[Unit]\nRequiresMountsFor=/var/my-data\n" + SLEEPER)
     n2.write(UNITS + "own.service", SLEEPER)
-    sh(n2, "systemctl enable backup own; systemctl disable --now hawser.target")
-    sh(n2, "find /etc/cluster /var/lib/hawser -mindepth 1 -delete")
-    reboot()
-    assert is_active(n2, "own") and not is_active(n2, "backup") and not is_mounted(n2, "/var/my-data")
-    done = remove_package()
-    assert done.code and "/var/my-data" in done.err and "rm /etc/hawser-disks" in done.err, done
+    sh(n2, "ln -s disk /var/alias; systemctl enable backup own")
+    return n2
 
-    if kind == "fstab":
-        sh(n2, "mkdir /var/own; echo /var/own /var/my-data none bind 0 0 >/etc/fstab")
-    else:
-        sh(n1, "clusvcadm -d s")
-        sh(n2, "rm /etc/hawser-disks")
-    reboot()
-    assert is_active(n2, "backup") and is_mounted(n2, "/var/my-data")
-    assert remove_package().code == 0
+
+@pytest.mark.parametrize("kind", ["fstab", "unit"])
+def test_a_machine_that_has_left_mounts_no_disk(cluster, standby, kind):
+    if kind == "unit":
+        standby.write("/etc/fstab", "")
+        standby.write(UNITS + r"var-my\x2ddata.mount", "[Mount]\nWhat=/var/disk\nWhere=/var/my-data\n")
+    done = remove_package(standby)
+    assert done.code and "/var/my-data" in done.err and is_active(standby, "rgmanager"), done
+    sh(standby, "systemctl disable --now hawser.target")
+    assert standby.run("systemctl", "start", "backup").code
+    sh(standby, "find /etc/cluster /var/lib/hawser -mindepth 1 -delete; sed -i s/alias/disk/ /etc/fstab")
+    reboot(standby)
+    assert is_active(standby, "own") and not is_mounted(standby, "/var/my-data")
+
+    sh(cluster.lab.nodes[0], "clusvcadm -d s")
+    sh(standby, remove_package(standby).err.rpartition("hawser: ")[2])
+    sh(standby, "systemctl start backup")
+    assert is_mounted(standby, "/var/my-data") and remove_package(standby).code == 0
+
+
+def test_a_disabled_node_that_crashes_mounts_no_disk(standby):
+    sh(standby, "systemctl disable hawser.target")
+    boots = standby.boots()
+    standby.kill("corosync")
+    wait_for(lambda: standby.boots() > boots and standby.is_up() and standby.run("systemctl", "is-active", "own").out
+             == "active\n", "the boot after the fencing", timeout=150)
+    assert not is_mounted(standby, "/var/my-data") and standby.run("systemctl", "start", "backup").code
+
+
+def test_a_machine_in_another_cluster_mounts_no_disk_of_the_first(standby):
+    sh(standby, "systemctl disable --now hawser.target; find /etc/cluster /var/lib/hawser -mindepth 1 -delete")
+    sh(standby, "ccs_tool create other && ccs_tool addnode -C -n 1 n2")
+    sh(standby, "systemctl enable hawser.target; systemctl start ccsd; systemctl stop ccsd; systemctl daemon-reload")
+    assert standby.run("systemctl", "start", "backup").code
+    sh(standby, ": >/etc/fstab; systemctl start ccsd; systemctl stop ccsd; test ! -e /etc/hawser-disks")
 
 
 def test_ports_of_all_servers_and_spellings(cluster):
@@ -265,7 +285,12 @@ def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster):
     assert re.search(r"ocf:web has the agent \S+/nginx", text) and "on n2, start the rest or stop that part" in text
     sh(n2, "systemctl stop nginx")
     sh(n1, "ccs_tool maintenance off")
-    cluster.wait_service("service:s")
+    cluster.wait_service("service:s", owner="n1")
+
+    sh(n1, "ccs_tool maintenance on; nginx -s stop")
+    wait_for(lambda: "s runs in part on n1" in problems(n1), "the notice")
+    assert "--force" not in problems(n1)
+    sh(n1, "ccs_tool maintenance off")
 
 
 def test_the_check_before_an_upgrade_names_a_server_in_a_mount_point(cluster):

@@ -260,7 +260,7 @@ ENTRY_POINTS = {
 # Agents and hooks plug into the daemon that runs them, and use the public commands, as those of a site do.
 PLUG_INS = {
     ("rgmanager/daemon/rgmanager_main.c", "hawser-preflight"), ("rgmanager/daemon/rg_standby.c", "lvsd"),
-    ("cman/corosync/cman_doc.c", "fence_tool"),
+    ("rgmanager/daemon/rgmanager_main.c", "hawser-stop-server"), ("cman/corosync/cman_doc.c", "fence_tool"),
     ("agents/resource/hawser/lvm.in", "cman_tool"), ("agents/resource/drbd-fence-peer.in", "clusvcadm"),
 }
 

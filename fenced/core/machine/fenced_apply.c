@@ -88,27 +88,6 @@ static void wait_for_unmet(struct fdom *d)
 			fdom_pair_race(d, n, fdom_pair_unmet(d, n));
 }
 
-void fdom_on_leave(struct fdom *d, uint32_t from)
-{
-	struct fdom_node *n = fdom_edit(d, from);
-
-	/* fdom_leave_progress() answers the request. */
-	if (from == d->self)
-		d->local.leave.sent = d->local.stateful = false;
-	if (!n || !n->member)
-		return;
-	n->member = false;
-	d->changed = true;
-	if (from == d->self) {
-		d->local.report.abandoned = false;
-		fdom_lease_left(d);
-	}
-	if (from == d->self && d->opt.marks_membership)
-		clu_out_device(d->out, FDOM_DEVICE_MARK, 0, NULL, 0);
-	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "member", "left",
-		"left the fence domain", "nodeid=%u", from);
-}
-
 /* Has the domain a member besides n? */
 static bool others(const struct fdom *d, const struct fdom_node *n)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* When this node sends JOIN and LEAVE. */
+/* When this node sends JOIN and LEAVE, and what a LEAVE does. */
 #include <errno.h>
 
 #include "fenced_machine_priv.h"
@@ -28,12 +28,6 @@ void fdom_send_join(struct fdom *d, uint64_t token)
 	d->local.join.due = true;
 	d->local.join.token = token;
 	fdom_join_progress(d);
-}
-
-void fdom_join_again(struct fdom *d, uint32_t nodeid)
-{
-	if (nodeid == d->self && d->local.join.wanted && !d->local.join.due)
-		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
 }
 
 void fdom_join_progress(struct fdom *d)
@@ -79,4 +73,25 @@ void fdom_leave_progress(struct fdom *d, bool agents_run)
 	m.token = d->local.leave.token;
 	fdom_send(d, &m);
 	d->local.leave.sent = true;
+}
+
+void fdom_on_leave(struct fdom *d, uint32_t from)
+{
+	struct fdom_node *n = fdom_edit(d, from);
+
+	/* fdom_leave_progress() answers the request. */
+	if (from == d->self)
+		d->local.leave.sent = d->local.stateful = false;
+	if (!n || !n->member)
+		return;
+	n->member = false;
+	d->changed = true;
+	if (from == d->self) {
+		d->local.report.abandoned = false;
+		fdom_lease_left(d);
+	}
+	if (from == d->self && d->opt.marks_membership)
+		clu_out_device(d->out, FDOM_DEVICE_MARK, 0, NULL, 0);
+	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "member", "left",
+		"left the fence domain", "nodeid=%u", from);
 }

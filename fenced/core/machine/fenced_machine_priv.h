@@ -17,11 +17,8 @@ void fdom_victim_apply(struct fdom *d, struct fdom_node *n, enum fdom_life_event
 /* Ends a victim, or (not a victim) only notes the fencing; done.seq is given here. */
 void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done);
 
-/* fenced_apply.c */
-void fdom_on_leave(struct fdom *d, uint32_t from);
-
 /* fenced_join.c */
-void fdom_join_again(struct fdom *d, uint32_t nodeid); /* if that is this node, it joins as soon as it may, without a tool */
+void fdom_on_leave(struct fdom *d, uint32_t from);
 
 /* fenced_manual.c */
 void fdom_on_manual(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);

@@ -60,6 +60,12 @@ void fdom_send(struct fdom *d, Hawser__FdomMessage *m)
 	clu_out_send_pb(d->out, &m->base);
 }
 
+void fdom_join_again(struct fdom *d, uint32_t nodeid)
+{
+	if (nodeid == d->self && d->local.join.wanted && !d->local.join.due)
+		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
+}
+
 static size_t short_len(const char *name)
 {
 	return strcspn(name, ".");

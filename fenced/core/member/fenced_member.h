@@ -51,6 +51,7 @@ bool fdom_is_up(const struct fdom *d, uint32_t nodeid); /* in the cluster, with 
 /* Has this node to see to it that this one, whose past cannot be undone, is started anew? */
 bool fdom_is_killer(const struct fdom *d, uint32_t nodeid);
 void fdom_send(struct fdom *d, Hawser__FdomMessage *m);
+void fdom_join_again(struct fdom *d, uint32_t nodeid); /* if that is this node, it joins as soon as it may, without a tool */
 uint32_t fdom_resolve(const struct fdom *d, const char *name); /* node id of a full or short name, 0 = unknown */
 bool fdom_targets_have(const struct fdom_targets *set, uint64_t target);
 bool fdom_targets_power(const struct fdom_targets *t, const struct fence_method *m); /* has a power device of the method */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * hawser-boot-disks start|stop: writes the record of boot_record.h from cluster.conf, before ccsd starts and after it has stopped.
- * hawser-boot-disks check: fails if a boot without hawser-generator could mount a recorded disk. The packages ask before their removal.
+ * hawser-boot-disks start|stop: writes the record of boot_record.h, before ccsd starts and after it has stopped.
+ * hawser-boot-disks check: fails if a boot without hawser-generator could mount a recorded disk.
+ * The packages ask before their removal.
  */
 #include "config.h"
 

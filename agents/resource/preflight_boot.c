@@ -92,9 +92,11 @@ static const struct boot_units *held_units(void)
 	static struct boot_units held;
 	static bool tried;
 
-	if (!tried && (access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 ? boot_record_add : boot_units_read)(&held) < 0)
-		held.n = 0;
+	if (tried)
+		return &held;
 	tried = true;
+	if ((access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 ? boot_record_add(&held) : boot_units_read(&held)) < 0)
+		held.n = 0;
 	return &held;
 }
 

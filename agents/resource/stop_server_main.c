@@ -41,8 +41,8 @@ struct unit {
 static void say(const char *severity, const struct unit *u, const char *text)
 {
 	char line[BOOT_NAME_MAX + 128];
-	const char *const argv[] = { HAWSER_SBIN_DIR "/clulog", "-m", getenv("OCF_RESOURCE_INSTANCE") ?: "stop", "-s", severity, "--",
-		line, NULL };
+	const char *resource = getenv("OCF_RESOURCE_INSTANCE") ?: "stop";
+	const char *const argv[] = { HAWSER_SBIN_DIR "/clulog", "-m", resource, "-s", severity, "--", line, NULL };
 	struct clu_buf out = CLU_BUF_INIT;
 
 	snprintf(line, sizeof(line), "%s %s", u->name, text);

@@ -251,7 +251,8 @@ static void *core_new(void *opt_ctx, const char **why)
 		snprintf(key, sizeof(key), "%s/corosync.key", clu_path(CLU_PATH_KEYS));
 		options.preflight = preflight;
 		snprintf(stop_server, sizeof(stop_server), "%s/hawser-stop-server", clu_path(CLU_PATH_LIBEXEC));
-		options.stop_server = access("/run/systemd/system", F_OK) == 0 && access(stop_server, X_OK) == 0 ? stop_server : NULL;
+		if (access("/run/systemd/system", F_OK) == 0 && access(stop_server, X_OK) == 0)
+			options.stop_server = stop_server;
 		options.default_key = key;
 		options.cgroup_root = find_cgroup_root();
 		options.skip_idle_agents = true;

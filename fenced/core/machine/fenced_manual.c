@@ -5,7 +5,8 @@
  */
 #include "fenced_machine_priv.h"
 
-#define FOR_EACH_RUN(r, d) for (struct fdom_manual_run *r = (d)->local.manual.runs; r < (d)->local.manual.runs + CLU_MAX_NODES; r++)
+#define FOR_EACH_RUN(r, d) \
+	for (struct fdom_manual_run *r = (d)->local.manual.runs; r < (d)->local.manual.runs + CLU_MAX_NODES; r++)
 
 bool fdom_manual_add(struct fdom *d, uint64_t client, uint32_t nodeid)
 {

@@ -46,7 +46,8 @@ uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_ste
 	run.env = rg_agent_env_list(&env);
 	run.deadline_ms = call->deadline_ms ? call->deadline_ms : rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
 	rg_cgroup_path(rg, st, &cgroup);
-	rg->error = cgroup.error ?: units.error ?: rg->error;
+	if (cgroup.error || units.error)
+		rg->error = -ENOMEM;
 	run.cgroup = cgroup.data;
 	clu_out_run(rg->out, &run);
 	clu_buf_free(&cgroup);

@@ -99,6 +99,9 @@ void fdom_on_silent(struct fdom *d, const struct clu_device *sign)
 {
 	d->local.last_token_ms = sign->id;
 	take_sign(d, sign);
+	/* Without a silent member, it may be the token of a new ring that lacks the peer. */
+	if (d->local.n_silent)
+		fdom_pair_token_seen(d, sign->id);
 	for (struct fdom_prepared *p = d->exec->prepared; p < d->exec->prepared + d->exec->n_prepared; p++)
 		if (!is_silent(d, p->nodeid) && p->until_ms != CLU_NEVER && p->until_ms > d->now_ms + LINGER_MS)
 			p->until_ms = d->now_ms + LINGER_MS;

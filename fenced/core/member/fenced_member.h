@@ -74,6 +74,7 @@ void fdom_pair_race(struct fdom *d, const struct fdom_node *n, struct fdom_race 
 bool fdom_pair_is_fit_second(const struct fdom *d, const struct fdom_node *peer); /* if the split came now */
 bool fdom_pair_shares_turn(const struct fdom *d, const struct fdom_node *peer); /* the first one (fenced_paths.c) */
 void fdom_pair_hung(struct fdom *d, uint64_t hung_ms);
+void fdom_pair_token_seen(struct fdom *d, uint64_t at_ms); /* in the ring with the peer */
 void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks);
 uint32_t fdom_pair_weight(const struct fdom *d); /* of a state that has been at work */
 uint32_t fdom_pair_first(const struct fdom *d); /* for the news */

@@ -4,6 +4,7 @@
 #include "fenced_datagram.h"
 
 #define NEWS_MS 5000 /* for corosync's news to reach a daemon on a busy machine */
+#define STALE_TOKEN_MS 1000 /* a token may be counted so long after it came */
 
 const struct fdom_node *fdom_pair_peer(const struct fdom *d)
 {
@@ -159,11 +160,19 @@ static void judge_uplink(struct fdom *d)
 	if (lost == (d->local.pair.unplugged_until_ms == CLU_NEVER))
 		return;
 	d->local.pair.unplugged_until_ms = lost ? CLU_NEVER : split_until_ms(d);
+	d->local.pair.plugged_ms = lost ? CLU_NEVER : d->now_ms;
 	if (lost)
 		clu_out_note(d->out, CLU_WARNING, "fdom.uplink", fdom_name(d, d->self), "up", "down",
 			"the network of a floating address or of the default route has no link; check cable and switch", NULL);
 	else
 		clu_out_note(d->out, CLU_NOTICE, "fdom.uplink", fdom_name(d, d->self), "down", "up", "the link is back", NULL);
+}
+
+/* A ring that has worked after the uplink's return cannot be split by that outage any more. */
+void fdom_pair_token_seen(struct fdom *d, uint64_t at_ms)
+{
+	if (at_ms > STALE_TOKEN_MS && at_ms - STALE_TOKEN_MS > d->local.pair.plugged_ms)
+		d->local.pair.unplugged_until_ms = 0;
 }
 
 void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks)

@@ -365,6 +365,23 @@ static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
 	}
 }
 
+static void test_a_token_after_the_return_of_the_link_restores_the_lead(void **state)
+{
+	const uint32_t silent = 2;
+
+	for (unsigned token_ms = 500; token_ms <= 2000; token_ms += 1500) {
+		struct clu_event ev = { .type = CLU_EV_DEVICE };
+
+		pair("", 0, 1);
+		tell_networks(1, &(struct fdom_networks){ .n = 1 });
+		tell_networks(1, &(struct fdom_networks){ .n = 1, .of[0].carrier = true });
+		ev.u.device = (struct clu_device){ FDOM_DEVICE_SILENT, .id = w.now_ms + token_ms, .data = &silent, .len = 4 };
+		fw_advance(&w, 5000);
+		fw_event(&w, 1, &ev);
+		expect_split(token_ms == 500 ? CLU_NEVER : 0, DELAY_MS);
+	}
+}
+
 static void test_a_link_that_has_just_returned_counts_as_lost(void **state)
 {
 	for (unsigned ago_s = 5; ago_s <= 15; ago_s += 10) {
@@ -495,6 +512,7 @@ int main(void)
 		cmocka_unit_test(test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off),
 		cmocka_unit_test(test_only_the_link_to_the_clients_costs_the_lead),
 		cmocka_unit_test(test_a_link_that_has_just_returned_counts_as_lost),
+		cmocka_unit_test(test_a_token_after_the_return_of_the_link_restores_the_lead),
 		cmocka_unit_test(test_the_return_of_the_switch_ends_the_longer_wait),
 		cmocka_unit_test(test_a_peer_whose_fenced_died_is_not_waited_for),
 		cmocka_unit_test(test_the_file_sets_the_boot_wait),

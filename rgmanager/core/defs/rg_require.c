@@ -251,8 +251,8 @@ static bool is_local_name(const char *device)
 }
 
 /* identity: NULL if the answer is only shown. */
-static void add_idle(const struct walk *w, enum clu_question question, struct clu_buf *arguments, const char *name,
-	const char *identity)
+static struct rg_requirement *add_idle(const struct walk *w, enum clu_question question, struct clu_buf *arguments,
+	const char *name, const char *identity)
 {
 	struct rg_requirement *q = add(w, question, clu_buf_text(arguments));
 
@@ -263,6 +263,7 @@ static void add_idle(const struct walk *w, enum clu_question question, struct cl
 	if (!q || (identity && !q->res_id) || arguments->error)
 		w->all->error = -ENOMEM;
 	clu_buf_free(arguments);
+	return q;
 }
 
 /* udev activates volumes on every attached node. Outside of the domain nothing stops them, so there only their mounts block. */
@@ -307,6 +308,7 @@ void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, co
 	struct rg_meta_action probe = i->actions[i->checks[0]];
 	struct clu_buf arguments = CLU_BUF_INIT;
 	const char *argv[RG_AGENT_ARGV];
+	struct rg_requirement *q;
 	struct rg_agent_env env;
 
 	probe.interval_s = 0;
@@ -318,7 +320,9 @@ void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, co
 	clu_preflight_quote(argv, &arguments);
 	clu_buf_str(&arguments, "\t");
 	clu_preflight_quote(rg_agent_env_list(&env), &arguments);
-	add_idle(&(struct walk){ .all = r, .svc = p->name }, CLU_Q_IDLE_BY_AGENT, &arguments, i->key, NULL);
+	q = add_idle(&(struct walk){ .all = r, .svc = p->name }, CLU_Q_IDLE_BY_AGENT, &arguments, i->key, NULL);
+	if (q && rg_is_ocf_element(i) && i->meta->path)
+		snprintf(q->agent, sizeof(q->agent), "%s", i->meta->path);
 	rg_agent_env_done(&env);
 }
 

@@ -38,16 +38,6 @@ static bool tells_presence(const struct rg_requirement *q)
 	return q->res_id || q->question == CLU_Q_IDLE_UNIT || q->question == CLU_Q_IDLE_BY_AGENT;
 }
 
-/* The name of an <ocf> does not tell which program an operator has to look for. */
-static void name_agent(const struct rg_svc *s, const struct rg_requirement *q, struct clu_buf *why)
-{
-	const char *key = strstr(q->subject, " " CLU_RES_OCF ":");
-
-	for (struct rg_inst *i = key ? s->local->tree : NULL; i; i = rg_inst_walk(s->local->tree, i))
-		if (!strcmp(i->key, key + 1) && i->meta->path)
-			clu_buf_printf(why, "; %s has the agent %s", i->key, i->meta->path);
-}
-
 const char *rg_presence(const struct rg *rg, const struct rg_requirements *all, unsigned first, struct clu_buf *why,
 	struct clu_buf *remedy)
 {
@@ -69,8 +59,9 @@ const char *rg_presence(const struct rg *rg, const struct rg_requirements *all, 
 		clu_buf_printf(why, "%s is active%s", active->subject, idle ? ", but " : "");
 	if (idle)
 		clu_buf_printf(why, "%s is not active", idle->subject);
-	if (active && idle)
-		name_agent(s, active, why);
+	/* The name of an <ocf> does not tell which program an operator has to look for. */
+	if (active && idle && *active->agent)
+		clu_buf_printf(why, "; %s has the agent %s", active->subject, active->agent);
 	if (active && active->res_id)
 		clu_buf_str(remedy, *active->detail ? active->detail : "stop it by hand");
 	if (!active)

@@ -272,9 +272,11 @@ lab.add_web(1)
 print(lab.name, flush=True)
 %s
 """
+# Python handles a signal that arrives just before a sleep only after that sleep.
+IDLE = "for _ in range(6000): time.sleep(0.1)"
 
 
-def other_lab(after="time.sleep(600)"):
+def other_lab(after=IDLE):
     # pylint: disable=consider-using-with
     child = subprocess.Popen([sys.executable, "-c", OTHER % (os.path.dirname(__file__), after)],
                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
@@ -291,8 +293,8 @@ def test_labs_run_side_by_side(lab, nodes):
     assert not traces(other.name) and nodes[0].is_up()
 
 
-@pytest.mark.parametrize("after, number", [("time.sleep(600)", signal.SIGINT), ("time.sleep(600)", signal.SIGTERM),
-                                           ("raise KeyError('x')", None)])
+@pytest.mark.parametrize("after, number", [(IDLE, signal.SIGINT), (IDLE, signal.SIGTERM), ("raise KeyError('x')", None)],
+                         ids=["SIGINT", "SIGTERM", "exception"])
 def test_nothing_stays_after(after, number):
     child, name = other_lab(after)
     assert name
@@ -300,7 +302,7 @@ def test_nothing_stays_after(after, number):
         if number:
             assert traces(name)
             child.send_signal(number)
-        child.wait(20)
+        wait_for(lambda: child.poll() is not None, "the end of the lab's owner")
         assert not traces(name)
     finally:
         child.kill()
@@ -330,7 +332,7 @@ def test_a_living_lab_is_not_reaped(lab, nodes):
 
 def test_kept_lab_can_be_entered_and_stopped_by_another_process():
     child, name = other_lab("lab.keep()")
-    child.wait(20)
+    wait_for(lambda: child.poll() is not None, "the end of the lab's owner")
     try:
         assert traces(name) and name not in reap()
         seen = Lab.attach(name)

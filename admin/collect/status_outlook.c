@@ -138,6 +138,8 @@ static const char *harm_of(const Hawser__RgFinding *f)
 		return "covers";
 	case CLU_A_READ:
 		return "would-cover";
+	case CLU_A_FORMER_UNIT:
+		return "former-unit";
 	default:
 		return NULL;
 	}

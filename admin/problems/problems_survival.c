@@ -139,6 +139,9 @@ static void findings(struct problems *p)
 		else if (text_is(item, "harm", "would-cover"))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about,
 				"%s does not start on %s, where it would hide the files of another service", service, node);
+		else if (text_is(item, "harm", "former-unit"))
+			f = problem_add(p, PROBLEM_WARNING, "former-unit", about, "An enabled unit of a former service is down on %s",
+				node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * hawser-boot-disks start|stop: writes the record of boot_record.h, before ccsd starts and after it has stopped.
+ * The start also lists the units of boot_former.h, since ccsd may replace the cluster.conf by which the node has booted.
  * hawser-boot-disks check: fails if a boot without hawser-generator could mount a recorded disk.
  * The packages ask before their removal.
  */
@@ -10,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "boot_former.h"
 #include "boot_record.h"
 
 /* Without a readable cluster.conf the earlier record stays. ccsd reports the file's faults. */
@@ -23,6 +25,18 @@ static int save(bool ccsd_runs)
 	if (r < 0)
 		fprintf(stderr, "hawser: " BOOT_RECORD " cannot be updated (%s), so a boot without hawser.target may mount the "
 				"services' disks: take them out of /etc/fstab\n",
+			strerror(-r));
+	return r < 0;
+}
+
+static int list_units(void)
+{
+	struct boot_units units = { 0 };
+	int r = boot_holds_units() && boot_units_read(&units) == 0 ? boot_former_add(&units) : 0;
+
+	boot_units_free(&units);
+	if (r < 0)
+		fprintf(stderr, "hawser: the units that this boot held back cannot be listed (%s): check that /run has room\n",
 			strerror(-r));
 	return r < 0;
 }
@@ -51,8 +65,10 @@ int main(int argc, char **argv)
 {
 	const char *verb = argc == 2 ? argv[1] : "";
 
-	if (!strcmp(verb, "start") || !strcmp(verb, "stop"))
-		return save(!strcmp(verb, "start"));
+	if (!strcmp(verb, "start"))
+		return save(true) | list_units();
+	if (!strcmp(verb, "stop"))
+		return save(false);
 	if (!strcmp(verb, "check"))
 		return check();
 	fputs("hawser-boot-disks: only Hawser's units and packages run this program, with start, stop or check\n", stderr);

@@ -125,6 +125,16 @@ bool boot_has_link(const char *parent, const char *kind, const char *unit, bool 
 	return false;
 }
 
+/* systemd keeps this link while a unit with processes is active. */
+bool boot_is_active(const char *unit)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%s", unit);
+	return !lstat(path, &st);
+}
+
 bool boot_units_has(const struct boot_units *units, const char *name)
 {
 	for (size_t i = 0; i < units->n; i++)
@@ -310,6 +320,11 @@ static void add_services(struct boot_units *units, const struct rg_rm *rm)
 		if (may_run)
 			(void)rg_each_resource(&rm->policies[i], add_resource, units);
 	}
+}
+
+bool boot_holds_units(void)
+{
+	return !access("/run/systemd/generator.early/" BOOT_MARK, F_OK);
 }
 
 /* ccsd and rgmanager report the faults of the file. */

@@ -33,6 +33,7 @@ struct boot_units {
 
 extern const char *const boot_targets[]; /* that every boot reaches; ends with NULL. A site's own target may be a resource */
 
+bool boot_holds_units(void); /* Hawser was enabled at the generator's last run */
 int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees them anyway */
 void boot_units_free(struct boot_units *units);
 /* Adds the mounts of a disk that was found earlier: any on its folder, and any of its source. */
@@ -47,5 +48,6 @@ bool boot_mount_unit(const char *folder, const char *suffix, char ret[BOOT_NAME_
 bool boot_umbrella(const char *unit, char ret[BOOT_NAME_MAX]);
 /* kind: "wants" or "requires". Links that generators make count only with `generated`. */
 bool boot_has_link(const char *parent, const char *kind, const char *unit, bool generated);
+bool boot_is_active(const char *unit); /* false also for a unit without processes */
 
 #endif

@@ -76,7 +76,7 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \
 	agents/resource/preflight_restarts.h agents/resource/preflight_restarts.c \
 	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c \
-	agents/resource/boot_record.h agents/resource/boot_record.c
+	agents/resource/boot_record.h agents/resource/boot_record.c agents/resource/boot_former.h agents/resource/boot_former.c
 hawser_preflight_CPPFLAGS = $(LVS_CPPFLAGS)
 hawser_preflight_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 hawser_preflight_LDADD = liblvscore.la libhwip.la librgcore.la libclubase.la $(NL_LIBS)
@@ -90,7 +90,8 @@ hawserlibexec_PROGRAMS += hawser-stop-server
 hawser_stop_server_SOURCES = agents/resource/stop_server_main.c agents/resource/boot_units.c agents/resource/preflight_path.c
 hawser_stop_server_LDADD = librgcore.la libclubase.la
 hawserlibexec_PROGRAMS += hawser-boot-disks
-hawser_boot_disks_SOURCES = agents/resource/boot_record_main.c agents/resource/boot_units.c agents/resource/boot_record.c
+hawser_boot_disks_SOURCES = agents/resource/boot_record_main.c agents/resource/boot_units.c agents/resource/boot_record.c \
+	agents/resource/boot_former.c
 hawser_boot_disks_LDADD = librgcore.la libclubase.la
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \

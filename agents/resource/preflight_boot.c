@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "boot_former.h"
 #include "boot_record.h"
 #include "boot_units.h"
 #include "clu_capture.h"
@@ -95,7 +96,8 @@ static const struct boot_units *held_units(void)
 	if (tried)
 		return &held;
 	tried = true;
-	if ((access("/run/systemd/generator.early/" BOOT_MARK, F_OK) < 0 ? boot_record_add(&held) : boot_units_read(&held)) < 0)
+	held.error = boot_holds_units() ? boot_units_read(&held) : boot_record_add(&held);
+	if (held.error)
 		held.n = 0;
 	return &held;
 }
@@ -182,4 +184,18 @@ enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT
 		return CLU_A_PRESENT;
 	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", name);
 	return CLU_A_AT_BOOT;
+}
+
+enum clu_answer preflight_former_units(char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	char unit[BOOT_NAME_MAX], enabled[BOOT_NAME_MAX];
+
+	if (!boot_holds_units() || held_units()->error || boot_former_add(held_units()) < 0)
+		return CLU_A_UNKNOWN;
+	if (!boot_former_find(held_units(), unit, enabled))
+		return CLU_A_PRESENT;
+	if (snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s%s%s", unit, strcmp(unit, enabled) ? " " : "",
+		    strcmp(unit, enabled) ? enabled : "") >= CLU_PREFLIGHT_DETAIL_MAX)
+		return CLU_A_UNKNOWN; /* a shortened name would make the remedy wrong */
+	return CLU_A_FORMER_UNIT;
 }

@@ -11,5 +11,6 @@ void preflight_boot_expect(const char *unit); /* so that one call of systemctl a
 enum clu_answer preflight_boot_unit(const char *unit, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_boot_mount(const char *device, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_former_units(char detail[CLU_PREFLIGHT_DETAIL_MAX]); /* see boot_former.h */
 
 #endif

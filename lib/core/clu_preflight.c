@@ -36,6 +36,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_DAEMON] = "daemon",
 		[CLU_Q_IDLE_UNIT] = "unit",
 		[CLU_Q_BOOT_UNIT] = "unit",
+		[CLU_Q_FORMER_UNITS] = "unit",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
 		[CLU_Q_PORTS] = "configuration",
 		[CLU_Q_REACHABLE] = "server",
@@ -83,6 +84,16 @@ static void explain_boot(const struct clu_preflight_result *r, struct clu_buf *w
 		clu_buf_str(remedy, "remove it from /etc/fstab, or remove its mount unit; then systemctl daemon-reload");
 	else
 		clu_buf_printf(remedy, "systemctl disable %s", r->detail);
+}
+
+static void explain_former_unit(const char *detail, struct clu_buf *why, struct clu_buf *remedy)
+{
+	int len = (int)strcspn(detail, " ");
+
+	clu_buf_printf(why, "%.*s no longer belongs to a service of this node; it does not run, and the next boot starts it", len,
+		detail);
+	clu_buf_printf(remedy, "systemctl disable %s; or, if it is this node's own server, systemctl start %.*s",
+		detail[len] ? detail + len + 1 : detail, len, detail);
 }
 
 /* The detail is the command that ends what is active, or the process that is in the way. */
@@ -153,6 +164,10 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 			r->answer == CLU_A_READ ? "holds files" : "covers files", r->detail, strchr(r->detail, ',') ? "" : "s");
 		clu_buf_str(remedy, r->answer == CLU_A_READ ? CLU_PREFLIGHT_FORCE
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
+		return true;
+	}
+	if (r->answer == CLU_A_FORMER_UNIT) {
+		explain_former_unit(r->detail, why, remedy);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -293,8 +293,8 @@ def test_labs_run_side_by_side(lab, nodes):
     assert not traces(other.name) and nodes[0].is_up()
 
 
-@pytest.mark.parametrize("after, number", [(IDLE, signal.SIGINT), (IDLE, signal.SIGTERM), ("raise KeyError('x')", None)],
-                         ids=["SIGINT", "SIGTERM", "exception"])
+@pytest.mark.parametrize("after, number", [(IDLE, signal.SIGINT), (IDLE, signal.SIGTERM),
+                                           ("raise KeyError('x')", None)], ids=["SIGINT", "SIGTERM", "exception"])
 def test_nothing_stays_after(after, number):
     child, name = other_lab(after)
     assert name

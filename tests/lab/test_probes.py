@@ -96,6 +96,37 @@ def reboot(node):
              timeout=150)
 
 
+def test_a_unit_that_stays_down_after_its_service_is_reported(cluster):
+    def advice():
+        return dict(re.findall(r"on (n.): (systemctl disable \S+; or, if it is this node's own server, "
+                               r"systemctl start \S+)", problems(n1)))
+
+    n1, n2 = cluster.lab.nodes
+    database = "postgresql@%s.service" % lab_postgres.CLUSTER.replace("/", "-")
+    for node in (n1, n2):
+        sh(node, "rm -rf /etc/postgresql/*")
+        lab_postgres.create(node)
+    sh(n1, "systemctl enable postgresql")
+    sh(n2, "systemctl enable nginx")
+    done = put(n1, IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/>' % lab_postgres.CONFIG)
+    assert done.code == 0, done
+    assert not advice()
+    # n2 boots by the file that still has the service.
+    sh(n2, "systemctl stop hawser.target")
+    sh(n1, "clusvcadm -d s; ccs_tool delservice s")
+    reboot(n2)
+    wait_for(lambda: len(advice()) == 2, "the warnings", timeout=60)
+    sh(n2, "systemctl daemon-reload")
+    found = advice()
+    assert re.findall(r"\S+\.service", found["n1"]) == ["postgresql.service", database]
+    assert re.findall(r"\S+\.service", found["n2"]) == ["nginx.service"] * 2 and not is_active(n2, "nginx")
+    sh(n1, found["n1"].partition(";")[0])
+    sh(n2, found["n2"].rpartition(",")[2])
+    assert not advice()
+    sh(n2, "systemctl stop nginx")
+    assert not advice()
+
+
 def remove_package(node):
     node.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
     return node.run("sh", "/var/prerm", "remove")

@@ -340,3 +340,8 @@ void rg_require_key(struct rg_requirements *r, const char *path)
 	if (!strpbrk(path, "\t\n"))
 		add(&(struct walk){ .all = r, .svc = "" }, CLU_Q_KEY, path);
 }
+
+void rg_require_former_units(struct rg_requirements *r)
+{
+	add(&(struct walk){ .all = r, .svc = "" }, CLU_Q_FORMER_UNITS, CLU_PREFLIGHT_NONE);
+}

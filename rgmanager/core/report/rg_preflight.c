@@ -393,6 +393,8 @@ static void begin(struct rg *rg)
 		for (unsigned k = first; k < p->run.n; k++)
 			p->run.list[k].txn = s->txn;
 	}
+	if (!p->active_only)
+		rg_require_former_units(&p->run);
 	if (p->run.error)
 		rg->error = p->run.error;
 	else

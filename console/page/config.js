@@ -145,10 +145,23 @@ function screen(state, config, tab, forms) {
 const inForce = (state) => query("config", `${state.quorum?.config_version} ${state.daemons.ccsd}`);
 
 /**
+ * A read that fails must not hide the user's changes. The server compares the draft's version again at Apply.
+ * @param {State} state @param {string} tab @param {Forms} [forms]
+ */
+function draftScreen(state, tab, forms) {
+  const config = inForce(state);
+  const draft = config.error && author === store.session?.user && current?.changed ? current : null;
+  return [
+    draft && notice("warn", config.error),
+    loaded(draft ? { data: { version: draft.base, xml: draft.original } } : config, (data) => screen(state, data, tab, forms)),
+  ];
+}
+
+/**
  * Other forms on the same draft, with its notices and its bar.
  * @param {State} state @param {Forms} forms
  */
-export const editing = (state, forms) => loaded(inForce(state), (config) => screen(state, config, "", forms));
+export const editing = (state, forms) => draftScreen(state, "", forms);
 
 /** @param {State} state @param {string} tab */
 export function view(state, tab) {
@@ -157,6 +170,6 @@ export function view(state, tab) {
     heading("Configuration", config.data && h("span.dim", null, `Version ${config.data.version} is in force. `,
       refusal("admin") && "You can only read it.")),
     tabs("Configuration", "#/configuration", tab, TABS),
-    loaded(config, (data) => screen(state, data, tab)),
+    draftScreen(state, tab),
   ];
 }

@@ -698,6 +698,21 @@ def test_a_draft_stays_and_is_held_back_when_another_version_arrives(site, page)
     assert version_of(site.n1) == before + 1
 
 
+def test_a_draft_stays_while_the_version_in_force_cannot_be_read(page):
+    edit_recovery(page, "disable")
+    page.see("Draft", ".draftbar")
+    page.go("overview")
+    page.see("db", ".columns")
+    page.script("""window.send = fetch;
+        window.fetch = (url, request) => url.endsWith("/api/config") ? Promise.reject() : send(url, request)""")
+    page.go("configuration/review")
+    page.see("The node does not answer.")
+    page.see("relocate → disable")
+    page.script("window.fetch = send")
+    page.click("Discard")
+    page.see("The draft is the same as the version in force.")
+
+
 def test_a_service_moves_after_its_dry_run_and_fails_over_when_its_node_crashes(site, page):
     page.go("nodes/n1")
     page.see("db moves to n2", ".panel")

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_lost.h"
 #include "clu_table.h"
 
 static const Hawser__FencedDone *last_done(const Hawser__FencedNews *news, uint32_t nodeid)
@@ -54,6 +55,9 @@ void fence_tool_print(FILE *f, const Hawser__FencedNews *news, bool all_nodes, u
 	for (size_t i = 0; i < news->n_nodes; i++)
 		if (*news->nodes[i]->alarm)
 			fprintf(f, "alarm         %s: %s\n", news->nodes[i]->name, news->nodes[i]->alarm);
+	for (size_t i = 0; i < news->n_nodes; i++)
+		if (clu_lost_is_kept_out(news, news->nodes[i]->nodeid))
+			fprintf(f, "kept out      %s: it cannot join while fence_node runs against it\n", news->nodes[i]->name);
 	fprintf(f, "\n");
 	if (all_nodes) {
 		fprintf(f, "all nodes\n");
@@ -121,9 +125,10 @@ json_t *fence_tool_json(const Hawser__FencedNews *news)
 	for (size_t i = 0; i < news->n_nodes; i++) {
 		const Hawser__FencedNode *n = news->nodes[i];
 
-		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:{s:I, s:I}, s:s*, s:o*}", "nodeid", (int)n->nodeid,
-			"name", n->name, "member", n->member, "present", n->present, "victim", n->victim,
+		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:{s:I, s:I}, s:o*, s:s*, s:o*}", "nodeid",
+			(int)n->nodeid, "name", n->name, "member", n->member, "present", n->present, "victim", n->victim,
 			"attempts", "ok", (json_int_t)n->attempts_ok, "failed", (json_int_t)n->attempts_failed,
+			"kept_out", clu_lost_is_kept_out(news, n->nodeid) ? json_true() : NULL,
 			"alarm", *n->alarm ? n->alarm : NULL, "watchdog_ms", n->watchdog_ms ? json_integer(n->watchdog_ms) : NULL));
 	}
 	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o, s:o*, s:s*}", "nodeid", (int)news->nodeid,

@@ -131,6 +131,23 @@ static void test_victims_say_what_ends_the_wait(void **state)
 	free(t);
 }
 
+static void test_a_node_that_is_kept_out_is_named(void **state)
+{
+	Hawser__FencedNews n = healthy();
+	json_t *j;
+	char *t;
+
+	n.kept_out = (uint32_t[]){ 3 };
+	n.n_kept_out = 1;
+	t = printed(&n, false, false);
+	assert_non_null(strstr(t, "\nkept out      n3: it cannot join while fence_node runs against it\n\n"));
+	free(t);
+	j = fence_tool_json(&n);
+	assert_true(json_is_true(json_object_get(json_array_get(json_object_get(j, "nodes"), 2), "kept_out")));
+	assert_null(json_object_get(json_array_get(json_object_get(j, "nodes"), 1), "kept_out"));
+	json_decref(j);
+}
+
 static void test_why(void **state)
 {
 	Hawser__FencedNews n = healthy();
@@ -170,6 +187,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_layout),
 		cmocka_unit_test(test_victims_say_what_ends_the_wait),
+		cmocka_unit_test(test_a_node_that_is_kept_out_is_named),
 		cmocka_unit_test(test_why),
 		cmocka_unit_test(test_json),
 	};

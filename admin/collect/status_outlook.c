@@ -140,6 +140,8 @@ static const char *harm_of(const Hawser__RgFinding *f)
 		return "would-cover";
 	case CLU_A_FORMER_UNIT:
 		return "former-unit";
+	case CLU_A_FORMER_DISK:
+		return "former-disk";
 	default:
 		return NULL;
 	}

@@ -142,6 +142,9 @@ static void findings(struct problems *p)
 		else if (text_is(item, "harm", "former-unit"))
 			f = problem_add(p, PROBLEM_WARNING, "former-unit", about, "An enabled unit of a former service is down on %s",
 				node);
+		else if (text_is(item, "harm", "former-disk"))
+			f = problem_add(p, PROBLEM_WARNING, "former-disk", about, "%s still has a mount for the disk of a former service",
+				node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

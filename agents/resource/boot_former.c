@@ -25,7 +25,7 @@ int boot_former_add(const struct boot_units *units)
 	r = clu_path_mkdirs(path, 0);
 	for (const struct boot_unit *u = units->list; r == 0 && u < units->list + units->n; u++) {
 		snprintf(path, sizeof(path), FOLDER "/%s", clu_path(CLU_PATH_RUN), u->name);
-		if (!strcmp(strrchr(u->name, '.'), ".service") && mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST)
+		if (!*u->guard && mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST)
 			r = -errno;
 	}
 	return r;
@@ -40,38 +40,34 @@ static bool is_wanted(const char *unit)
 	return false;
 }
 
-static bool starts_at_boot(const struct boot_units *units, const char *unit, char enabled[BOOT_NAME_MAX])
+static bool starts_at_boot(const struct boot_units *units, const char *unit)
 {
-	char path[PATH_MAX];
-	struct stat st;
+	char umbrella[BOOT_NAME_MAX];
 
-	snprintf(path, sizeof(path), "/etc/systemd/system/%s", unit);
-	if (stat(path, &st) == 0 && S_ISCHR(st.st_mode)) /* masked */
-		return false;
-	if (boot_umbrella(unit, enabled) && boot_has_link(enabled, "wants", unit, true) && is_wanted(enabled) &&
-		!boot_units_has(units, enabled))
-		return true;
-	snprintf(enabled, BOOT_NAME_MAX, "%s", unit);
-	return is_wanted(unit);
+	return is_wanted(unit) || (boot_umbrella(unit, umbrella) && boot_has_link(umbrella, "wants", unit, true) &&
+					  is_wanted(umbrella) && !boot_units_has(units, umbrella));
 }
 
-bool boot_former_find(const struct boot_units *units, char ret[BOOT_NAME_MAX], char enabled[BOOT_NAME_MAX])
+size_t boot_former_find(const struct boot_units *units, enum boot_state (*state_of)(const char *unit), char first[BOOT_NAME_MAX])
 {
 	char path[PATH_MAX];
-	bool found = false;
+	size_t n = 0;
 	DIR *dir;
 
 	snprintf(path, sizeof(path), FOLDER, clu_path(CLU_PATH_RUN));
 	dir = opendir(path);
-	for (const struct dirent *e; dir && !found && (e = readdir(dir));) {
+	for (const struct dirent *e; dir && (e = readdir(dir));) {
+		enum boot_state state;
+
 		if (*e->d_name == '.' || boot_units_has(units, e->d_name))
 			continue;
-		snprintf(ret, BOOT_NAME_MAX, "%s", e->d_name);
-		found = !boot_is_active(ret) && starts_at_boot(units, ret, enabled);
-		if (!found)
-			(void)unlinkat(dirfd(dir), ret, 0); /* or the next check tries again */
+		state = starts_at_boot(units, e->d_name) ? state_of(e->d_name) : BOOT_SETTLED;
+		if (state == BOOT_SETTLED)
+			(void)unlinkat(dirfd(dir), e->d_name, 0); /* or the next check tries again */
+		else if (state == BOOT_DOWN && (!n++ || strcmp(e->d_name, first) < 0))
+			snprintf(first, BOOT_NAME_MAX, "%s", e->d_name);
 	}
 	if (dir)
 		closedir(dir);
-	return found;
+	return n;
 }

@@ -9,12 +9,15 @@
 
 #include "boot_units.h"
 
-int boot_former_add(const struct boot_units *units); /* 0 or a negative errno */
+int boot_former_add(const struct boot_units *units); /* but not their mounts. 0 or a negative errno */
 
-/*
- * Finds a listed unit that `units` lack, and that is enabled but not active. `enabled` is the unit to disable.
- * A unit that the operator has started or disabled leaves the list.
- */
-bool boot_former_find(const struct boot_units *units, char ret[BOOT_NAME_MAX], char enabled[BOOT_NAME_MAX]);
+enum boot_state {
+	BOOT_UNKNOWN,
+	BOOT_DOWN,
+	BOOT_SETTLED, /* it is active, masked or not installed */
+};
+
+/* Counts the listed units that `units` lack, and that are enabled but down. Those that the operator has settled leave the list. */
+size_t boot_former_find(const struct boot_units *units, enum boot_state (*state_of)(const char *unit), char first[BOOT_NAME_MAX]);
 
 #endif

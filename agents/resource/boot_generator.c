@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "boot_fsck.h"
 #include "boot_record.h"
 #include "boot_units.h"
 #include "clu_path.h"
@@ -38,24 +39,34 @@ static void make_link(const char *parent, const char *kind, const char *unit, co
 	failed = true;
 }
 
-/* A condition would let the units start that require the mount, and they would write to the folder below it. */
-static void guard(const struct boot_unit *unit)
+static void drop_in(const char *unit, const char *setting, const char *value)
 {
 	char path[PATH_MAX];
 	FILE *f;
 
-	snprintf(path, sizeof(path), "%s.d", unit->name);
+	snprintf(path, sizeof(path), "%s.d", unit);
 	(void)mkdir(path, 0755);
-	snprintf(path, sizeof(path), "%s.d/50-hawser-guard.conf", unit->name);
+	snprintf(path, sizeof(path), "%s.d/50-hawser-guard.conf", unit);
 	f = fopen(path, "ae");
 	if (f)
-		fprintf(f, "# Only Hawser mounts the disk of a service: see " BOOT_RECORD ".\n[Unit]\nAssertPathIsMountPoint=|%s\n",
-			strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
+		fprintf(f, "# Only Hawser mounts the disk of a service: see " BOOT_RECORD ".\n[Unit]\n%s%s\n", setting, value);
 	if (f && fclose(f) == 0)
 		return;
 	fprintf(stderr, "hawser-generator: %s cannot be written (%m), so the disk may be mounted twice: remove it from /etc/fstab\n",
 		path);
 	failed = true;
+}
+
+/* A condition would let the units start that require the mount, and they would write to the folder below it. */
+static void guard(const struct boot_unit *unit)
+{
+	drop_in(unit->name, "AssertPathIsMountPoint=|", strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
+}
+
+/* fsck runs before the mount's assertion is checked, and would replay the journal of a disk that another node has mounted. */
+static void skip_fsck(const char *unit)
+{
+	drop_in(unit, "ConditionPathExists=", "!/");
 }
 
 static bool is_enabled_init_script(const char *unit)
@@ -112,10 +123,9 @@ static void read_services(struct boot_units *ret)
 
 static void add_record(struct boot_units *units)
 {
-	size_t first = units->n_disks;
 	int r = boot_record_add(units);
 
-	for (const struct boot_disk *d = units->disks + first; d < units->disks + units->n_disks; d++)
+	for (const struct boot_disk *d = units->disks + units->n_configured; d < units->disks + units->n_disks; d++)
 		fprintf(stderr, "hawser-generator: systemd will not mount %s, since the cluster %s may use its disk: see " BOOT_RECORD "\n",
 			d->folder, d->cluster);
 	if (r == 0)
@@ -153,6 +163,8 @@ int main(int argc, char **argv)
 		if (*units.list[i].guard)
 			guard(&units.list[i]);
 	}
+	for (size_t i = 0; i < units.n_disks; i++)
+		boot_fsck_each_unit(units.disks[i].source, skip_fsck);
 	boot_units_free(&units);
 	return failed || (is_enabled && mkdir(BOOT_MARK, 0755) < 0);
 }

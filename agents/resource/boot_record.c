@@ -16,7 +16,7 @@
 #define OPTION "cluster="
 
 static const char head[] = "# Disks of a cluster's services. systemd does not mount them, even while Hawser is disabled: see rgmanager(8).\n"
-			   "# When no other machine uses them any more: stop Hawser, remove this file, and run systemctl daemon-reload.\n";
+			   "# When no other machine uses a disk any more: remove its line, and run systemctl daemon-reload.\n";
 
 static bool put(FILE *f, const char *source, const char *folder, const char *cluster)
 {
@@ -24,6 +24,15 @@ static bool put(FILE *f, const char *source, const char *folder, const char *clu
 
 	snprintf(option, sizeof(option), OPTION "%s", cluster);
 	return !addmntent(f, &(struct mntent){ (char *)source, (char *)folder, (char *)"none", option, 0, 0 });
+}
+
+static int write_if_changed(const char *text, size_t len)
+{
+	struct clu_buf old = CLU_BUF_INIT;
+	bool is_same = clu_store_read(BOOT_RECORD, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
+
+	clu_buf_free(&old);
+	return is_same ? 0 : clu_store_write(BOOT_RECORD, text, len, 0644);
 }
 
 int boot_record_write(const struct boot_units *units, bool ccsd_runs)
@@ -42,7 +51,7 @@ int boot_record_write(const struct boot_units *units, bool ccsd_runs)
 	ok = fputs(head, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster));
 	for (const struct boot_disk *d = units->disks; d < units->disks + units->n_disks && ok; d++)
 		ok = put(f, d->source, d->folder, d->cluster);
-	r = fclose(f) == 0 && ok ? clu_store_write(BOOT_RECORD, text, len, 0644) : -ENOMEM;
+	r = fclose(f) == 0 && ok ? write_if_changed(text, len) : -ENOMEM;
 	free(text);
 	return r;
 }
@@ -56,6 +65,14 @@ static void add_configured(struct boot_units *units)
 	for (size_t i = 0; i < configured.n_disks; i++)
 		boot_units_add_disk(units, &configured.disks[i]);
 	boot_units_free(&configured);
+}
+
+static bool is_configured(const struct boot_units *units, const char *source)
+{
+	for (size_t i = 0; i < units->n_configured; i++)
+		if (!strcmp(units->disks[i].source, source))
+			return true;
+	return false;
 }
 
 int boot_record_add(struct boot_units *units)
@@ -73,7 +90,7 @@ int boot_record_add(struct boot_units *units)
 		snprintf(disk.cluster, sizeof(disk.cluster), "%s", option ? option + strlen(OPTION) : "");
 		if (!strcmp(disk.source, ALL) && !*units->cluster)
 			add_configured(units);
-		else if (strcmp(disk.source, ALL) != 0 && (!*units->cluster || strcmp(disk.cluster, units->cluster) != 0))
+		else if (strcmp(disk.source, ALL) != 0 && !is_configured(units, disk.source))
 			boot_units_add_disk(units, &disk);
 	}
 	endmntent(f);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The services' disks that this machine's fstab or mount units have. A machine that leaves its cluster keeps its cable to those
- * disks, and a second mount destroys them. So the record outlasts hawser.target and /etc/cluster, and hawser-generator reads it.
+ * The services' disks that this machine's fstab or mount units have. A machine keeps its cable to those disks when it leaves its
+ * cluster or a failover domain, or when the service is removed, and a second mount destroys them. So a disk stays in the record
+ * until the machine no longer has a line or unit for it, or the operator takes it out. hawser-generator reads the record.
  * It is in /etc because /var may not be mounted yet when generators run.
  *
  * A line has the format of fstab: SOURCE FOLDER none cluster=NAME. While ccsd runs, and after a crash, cluster.conf and fstab may
@@ -16,7 +17,7 @@
 
 /* Both return 0 or a negative errno. A record without a line is removed. */
 int boot_record_write(const struct boot_units *units, bool ccsd_runs);
-/* Adds the recorded disks. If the units come from cluster.conf, that file decides, and only those of other clusters are added. */
+/* Adds the recorded disks that the units lack. */
 int boot_record_add(struct boot_units *units);
 
 #endif

@@ -125,16 +125,6 @@ bool boot_has_link(const char *parent, const char *kind, const char *unit, bool 
 	return false;
 }
 
-/* systemd keeps this link while a unit with processes is active. */
-bool boot_is_active(const char *unit)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%s", unit);
-	return !lstat(path, &st);
-}
-
 bool boot_units_has(const struct boot_units *units, const char *name)
 {
 	for (size_t i = 0; i < units->n; i++)
@@ -337,10 +327,12 @@ int boot_units_read(struct boot_units *ret)
 	*ret = (struct boot_units){ .error = clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &faults) };
 	if (!ret->error) {
 		snprintf(ret->cluster, sizeof(ret->cluster), "%s", clu_conf_cluster_name(conf) ?: "");
+		ret->version = clu_conf_version(conf);
 		ret->error = rg_rm_read(conf, &rm, &faults);
 	}
 	if (!ret->error && !rm->disabled)
 		add_services(ret, rm);
+	ret->n_configured = ret->n_disks;
 	rg_rm_free(rm);
 	clu_conf_unref(conf);
 	clu_buf_free(&faults);

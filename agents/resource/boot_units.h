@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define BOOT_NAME_MAX 272
 #define BOOT_MARK "hawser-generator.ran" /* in the generators' early folder, if Hawser is enabled */
@@ -25,8 +26,9 @@ struct boot_units {
 	struct boot_unit *list;
 	size_t n;
 	struct boot_disk *disks;
-	size_t n_disks;
+	size_t n_disks, n_configured; /* the first ones come from cluster.conf */
 	char cluster[BOOT_NAME_MAX]; /* of cluster.conf */
+	uint64_t version;
 	char in_fstab[BOOT_NAME_MAX]; /* the first mount point for which fstab has a service's disk; "": none */
 	int error;
 };
@@ -48,6 +50,5 @@ bool boot_mount_unit(const char *folder, const char *suffix, char ret[BOOT_NAME_
 bool boot_umbrella(const char *unit, char ret[BOOT_NAME_MAX]);
 /* kind: "wants" or "requires". Links that generators make count only with `generated`. */
 bool boot_has_link(const char *parent, const char *kind, const char *unit, bool generated);
-bool boot_is_active(const char *unit); /* false also for a unit without processes */
 
 #endif

@@ -96,7 +96,7 @@ static const struct boot_units *held_units(void)
 	if (tried)
 		return &held;
 	tried = true;
-	held.error = boot_holds_units() ? boot_units_read(&held) : boot_record_add(&held);
+	held.error = (boot_holds_units() ? boot_units_read(&held) : 0) ?: boot_record_add(&held);
 	if (held.error)
 		held.n = 0;
 	return &held;
@@ -186,16 +186,54 @@ enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT
 	return CLU_A_AT_BOOT;
 }
 
-enum clu_answer preflight_former_units(char detail[CLU_PREFLIGHT_DETAIL_MAX])
+static enum boot_state state_of(const char *unit)
 {
-	char unit[BOOT_NAME_MAX], enabled[BOOT_NAME_MAX];
+	char path[PATH_MAX];
+	const char *argv[] = { path, "show", "-pLoadState,ActiveState", "--", unit, NULL };
+	struct clu_buf out = CLU_BUF_INIT;
+	enum boot_state state = BOOT_UNKNOWN;
 
-	if (!boot_holds_units() || held_units()->error || boot_former_add(held_units()) < 0)
+	if (preflight_program("systemctl", path) == CLU_A_PRESENT && clu_capture(argv, DEADLINE_S, &out, NULL) == 0 && out.len) {
+		bool is_down = strstr(out.data, "ActiveState=inactive") || strstr(out.data, "ActiveState=failed");
+
+		state = is_down && strstr(out.data, "LoadState=loaded") ? BOOT_DOWN : BOOT_SETTLED;
+	}
+	clu_buf_free(&out);
+	return state;
+}
+
+/* A name that does not fit is left out, since a shortened one would make the remedy wrong. */
+static void name_first(const char *name, size_t n, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	if (snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%zu %s", n - 1, name) >= CLU_PREFLIGHT_DETAIL_MAX)
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%zu", n - 1);
+}
+
+/* By a newer cluster.conf than rgmanager's, a unit that is about to be stopped would pass for the operator's. */
+enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	char unit[BOOT_NAME_MAX];
+	size_t n;
+
+	if (!boot_holds_units() || held_units()->error || boot_former_add(held_units()) < 0 ||
+		held_units()->version != strtoull(version, NULL, 10))
 		return CLU_A_UNKNOWN;
-	if (!boot_former_find(held_units(), unit, enabled))
+	n = boot_former_find(held_units(), state_of, unit);
+	if (n)
+		name_first(unit, n, detail);
+	return n ? CLU_A_FORMER_UNIT : CLU_A_PRESENT;
+}
+
+/* If the record cannot be written, ccsd.service says so at its start and stop. */
+enum clu_answer preflight_former_disks(char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	const struct boot_units *held = boot_holds_units() ? held_units() : NULL;
+
+	if (!held || held->error)
+		return CLU_A_UNKNOWN;
+	(void)boot_record_write(held, true);
+	if (held->n_disks == held->n_configured)
 		return CLU_A_PRESENT;
-	if (snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s%s%s", unit, strcmp(unit, enabled) ? " " : "",
-		    strcmp(unit, enabled) ? enabled : "") >= CLU_PREFLIGHT_DETAIL_MAX)
-		return CLU_A_UNKNOWN; /* a shortened name would make the remedy wrong */
-	return CLU_A_FORMER_UNIT;
+	name_first(held->disks[held->n_configured].folder, held->n_disks - held->n_configured, detail);
+	return CLU_A_FORMER_DISK;
 }

@@ -11,6 +11,9 @@ void preflight_boot_expect(const char *unit); /* so that one call of systemctl a
 enum clu_answer preflight_boot_unit(const char *unit, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_boot_mount(const char *device, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
-enum clu_answer preflight_former_units(char detail[CLU_PREFLIGHT_DETAIL_MAX]); /* see boot_former.h */
+
+/* Each first brings its list up to date: see boot_former.h and boot_record.h. */
+enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_former_disks(char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

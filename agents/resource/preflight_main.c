@@ -235,13 +235,16 @@ static enum clu_answer unit(const char *written)
 	return unit_file(template);
 }
 
+/* systemd keeps this link while a unit with processes is active. */
 static enum clu_answer idle_unit(const char *written)
 {
-	char name[BOOT_NAME_MAX];
+	char name[BOOT_NAME_MAX], path[PATH_MAX];
+	struct stat st;
 
 	if (!boot_unit_name(written, name))
 		return CLU_A_UNKNOWN;
-	if (!boot_is_active(name))
+	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%s", name);
+	if (lstat(path, &st) < 0)
 		return strcmp(strrchr(name, '.'), ".service") ? CLU_A_UNKNOWN : CLU_A_PRESENT;
 	if (snprintf(detail, sizeof(detail), "systemctl stop %s", name) >= (int)sizeof(detail))
 		*detail = '\0';
@@ -312,7 +315,9 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_BOOT_MOUNT:
 		return preflight_boot_mount(arguments[0], detail);
 	case CLU_Q_FORMER_UNITS:
-		return preflight_former_units(detail);
+		return preflight_former_units(arguments[0], detail);
+	case CLU_Q_FORMER_DISKS:
+		return preflight_former_disks(detail);
 	case CLU_Q_IDLE_UNIT:
 		return idle_unit(arguments[0]);
 	case CLU_Q_IDLE_DEVICE:

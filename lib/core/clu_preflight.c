@@ -37,6 +37,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_IDLE_UNIT] = "unit",
 		[CLU_Q_BOOT_UNIT] = "unit",
 		[CLU_Q_FORMER_UNITS] = "unit",
+		[CLU_Q_FORMER_DISKS] = "disk",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
 		[CLU_Q_PORTS] = "configuration",
 		[CLU_Q_REACHABLE] = "server",
@@ -86,14 +87,25 @@ static void explain_boot(const struct clu_preflight_result *r, struct clu_buf *w
 		clu_buf_printf(remedy, "systemctl disable %s", r->detail);
 }
 
-static void explain_former_unit(const char *detail, struct clu_buf *why, struct clu_buf *remedy)
+/* "disable" would not stop the unit that starts an instance, and that unit may start other instances too. */
+static void explain_former(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
 {
-	int len = (int)strcspn(detail, " ");
+	const char *blank = strchr(r->detail, ' '), *name = blank ? blank + 1 : "NAME";
 
-	clu_buf_printf(why, "%.*s no longer belongs to a service of this node; it does not run, and the next boot starts it", len,
-		detail);
-	clu_buf_printf(remedy, "systemctl disable %s; or, if it is this node's own server, systemctl start %.*s",
-		detail[len] ? detail + len + 1 : detail, len, detail);
+	if (r->answer == CLU_A_FORMER_DISK) {
+		clu_buf_printf(why, "the disk on %s no longer belongs to a service of this node; systemd does not mount it, "
+				    "since other machines may use it",
+			blank ? name : "a folder in /etc/hawser-disks");
+		clu_buf_str(remedy, "take it out of /etc/fstab, or remove its mount unit; or, on the only machine that uses it, "
+				    "remove its line from /etc/hawser-disks; then systemctl daemon-reload");
+	} else {
+		clu_buf_printf(why, "%s no longer belongs to a service of this node; it does not run, and the next boot starts it",
+			blank ? name : "an enabled unit in /run/hawser/units");
+		clu_buf_printf(remedy, "systemctl %s %s; or, if it is this node's own server with its own data, systemctl start %s",
+			strchr(name, '@') ? "mask" : "disable", name, name);
+	}
+	if (atoi(r->detail))
+		clu_buf_printf(why, "; the same holds for %d more", atoi(r->detail));
 }
 
 /* The detail is the command that ends what is active, or the process that is in the way. */
@@ -166,8 +178,8 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
 		return true;
 	}
-	if (r->answer == CLU_A_FORMER_UNIT) {
-		explain_former_unit(r->detail, why, remedy);
+	if (r->answer == CLU_A_FORMER_UNIT || r->answer == CLU_A_FORMER_DISK) {
+		explain_former(r, why, remedy);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -34,7 +34,8 @@ enum clu_question {
 	CLU_Q_DAEMON = 'n', /* of the suite: it runs */
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
 	CLU_Q_REACHABLE = 'l', /* the cgroup or unit of a server: if it runs here, it listens on more than localhost */
-	CLU_Q_FORMER_UNITS = 'H', /* no enabled unit stays down for a service that has gone. It has CLU_PREFLIGHT_NONE */
+	CLU_Q_FORMER_UNITS = 'H', /* the version of cluster.conf, 0 for none: no enabled unit of a former service is down */
+	CLU_Q_FORMER_DISKS = 'K', /* CLU_PREFLIGHT_NONE: the node's own configuration has no disk of a former service */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
 	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */
@@ -94,7 +95,8 @@ enum clu_answer {
 	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
 	CLU_A_LOOPBACK = 'l',
 	CLU_A_AT_BOOT = 'b',
-	CLU_A_FORMER_UNIT = 'H', /* the detail is the unit, then a blank and the enabled unit if that is another */
+	CLU_A_FORMER_UNIT = 'H', /* the detail is the number of further ones, then a blank and the unit if that fits */
+	CLU_A_FORMER_DISK = 'K', /* the same, with the mount point */
 	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };
 

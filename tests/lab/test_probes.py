@@ -96,11 +96,14 @@ def reboot(node):
              timeout=150)
 
 
-def test_a_unit_that_stays_down_after_its_service_is_reported(cluster):
-    def advice():
-        return dict(re.findall(r"on (n.): (systemctl disable \S+; or, if it is this node's own server, "
-                               r"systemctl start \S+)", problems(n1)))
+def unit_advice(node):
+    """For each node, the command for a leftover and the one for its own server."""
+    return {name: commands for name, *commands in re.findall(
+        r"on (n.): (systemctl \w+ \S+); or, if it is this node's own server with its own data, (systemctl start \S+)",
+        problems(node))}
 
+
+def test_a_unit_that_stays_down_after_its_service_is_reported(cluster):
     n1, n2 = cluster.lab.nodes
     database = "postgresql@%s.service" % lab_postgres.CLUSTER.replace("/", "-")
     for node in (n1, n2):
@@ -110,21 +113,40 @@ def test_a_unit_that_stays_down_after_its_service_is_reported(cluster):
     sh(n2, "systemctl enable nginx")
     done = put(n1, IP + '<nginx name="web"/><postgresql name="db" config_file="%s"/>' % lab_postgres.CONFIG)
     assert done.code == 0, done
-    assert not advice()
+    assert not unit_advice(n1)
     # n2 boots by the file that still has the service.
     sh(n2, "systemctl stop hawser.target")
-    sh(n1, "clusvcadm -d s; ccs_tool delservice s")
+    sh(n1, "ccs_tool delservice s")
     reboot(n2)
-    wait_for(lambda: len(advice()) == 2, "the warnings", timeout=60)
+    wait_for(lambda: len(unit_advice(n1)) == 2, "the warnings", timeout=60)
     sh(n2, "systemctl daemon-reload")
-    found = advice()
-    assert re.findall(r"\S+\.service", found["n1"]) == ["postgresql.service", database]
-    assert re.findall(r"\S+\.service", found["n2"]) == ["nginx.service"] * 2 and not is_active(n2, "nginx")
-    sh(n1, found["n1"].partition(";")[0])
-    sh(n2, found["n2"].rpartition(",")[2])
-    assert not advice()
+    found = unit_advice(n1)
+    assert found == {"n1": ["systemctl mask " + database, "systemctl start " + database],
+                     "n2": ["systemctl disable nginx.service", "systemctl start nginx.service"]}
+    sh(n1, found["n1"][0])
+    sh(n2, found["n2"][1])
+    assert not unit_advice(n1)
     sh(n2, "systemctl stop nginx")
-    assert not advice()
+    assert not unit_advice(n1)
+
+
+def test_the_units_of_a_removed_service_are_reported_when_it_has_stopped(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in (n1, n2):
+        node.write(UNITS + "shop.service", SLEEPER.replace("[Install]", "ExecStop=/bin/sleep 4\n[Install]"))
+        node.write(UNITS + "shop.timer", "[Timer]\nOnCalendar=yearly\n[Install]\nWantedBy=timers.target\n")
+        sh(node, "systemctl enable shop shop.timer")
+    assert put(n1, '<systemd name="shop" unit="shop"/>').code == 0
+    cluster.wait_service("service:s", owner="n1")
+    assert not unit_advice(n1)
+    sh(n1, "ccs_tool maintenance on; ccs_tool delservice s")
+    assert not unit_advice(n1) and is_active(n1, "shop")
+    sh(n1, "ccs_tool maintenance off")
+    wait_for(lambda: len(unit_advice(n1)) == 2, "the warnings", timeout=60)
+    assert "the same holds for 1 more" in problems(n1)
+    sh(n1, unit_advice(n1)["n1"][0])
+    sh(n2, "rm %sshop.*; systemctl daemon-reload" % UNITS)
+    assert unit_advice(n1) == {"n1": ["systemctl disable shop.timer", "systemctl start shop.timer"]}
 
 
 def remove_package(node):
@@ -161,6 +183,47 @@ def test_a_machine_that_has_left_mounts_no_disk(cluster, standby, kind):
     sh(standby, remove_package(standby).err.rpartition("hawser: ")[2])
     sh(standby, "systemctl start backup")
     assert is_mounted(standby, "/var/my-data") and remove_package(standby).code == 0
+
+
+@pytest.mark.parametrize("change", [
+    "ccs_tool delservice s",
+    "ccs_tool set failoverdomain:routers restricted=1; ccs_tool remove failoverdomain:routers failoverdomainnode:n2"],
+    ids=["removed", "forbidden"])
+def test_the_disk_of_a_former_service_is_mounted_only_at_the_operators_word(cluster, standby, change):
+    n1 = cluster.lab.nodes[0]
+    warning = "the disk on /var/my-data no longer belongs to a service"
+    assert warning not in problems(n1)
+    sh(n1, change)
+    wait_for(lambda: warning in problems(n1), "the warning")
+    reboot(standby)
+    assert is_active(standby, "own") and not is_mounted(standby, "/var/my-data") and remove_package(standby).code
+    wait_for(lambda: warning in problems(n1), "the warning after the boot", timeout=60)
+
+    n1.run("clusvcadm", "-d", "s", timeout=60)
+    sh(standby, "sed -i /my-data/d /etc/hawser-disks; systemctl daemon-reload; systemctl start backup")
+    assert is_mounted(standby, "/var/my-data") and warning not in problems(n1)
+
+
+def test_systemd_checks_no_disk_of_a_service(cluster, standby):
+    """The lab has no udev, so each unit that systemd's generator names is started by itself."""
+    standby.write(UNITS + "systemd-fsck@.service", "[Service]\nType=oneshot\nExecStart=/bin/touch /run/checked\n")
+
+    def is_checked(line, as_unit=False):
+        standby.write("/etc/fstab", line + " ext4 defaults 0 2\n")
+        # It leaves devices out where /sys is read-only.
+        unit = sh(standby, "rm -rf /run/checked /run/made; mkdir /run/made; unshare -m sh -c 'mount -t tmpfs none /sys;"
+                           " /lib/systemd/system-generators/systemd-fstab-generator /run/made /run/made /run/made'; "
+                           "sed -n 's/^Requires=//p' /run/made/*.mount")
+        assert unit.startswith("systemd-fsck@")
+        if as_unit:
+            sh(standby, ": >/etc/fstab; cp /run/made/*.mount " + UNITS)
+        sh(standby, "systemctl daemon-reload; systemctl start '%s'" % unit)
+        return standby.run("test", "-e", "/run/checked").code == 0
+
+    for source in ("/dev/mapper/vg--0-data", "UUID=0a1b-2c3d", r'LABEL="my\040data"', "PARTLABEL=data"):
+        assert not is_checked(source + " /var/my-data"), source
+    assert is_checked("/dev/sdy /srv")
+    assert not is_checked("/dev/sdz /var/my-data", as_unit=True)
 
 
 def test_a_disabled_node_that_crashes_mounts_no_disk(standby):

@@ -341,7 +341,12 @@ void rg_require_key(struct rg_requirements *r, const char *path)
 		add(&(struct walk){ .all = r, .svc = "" }, CLU_Q_KEY, path);
 }
 
-void rg_require_former_units(struct rg_requirements *r)
+void rg_require_former(struct rg_requirements *r, uint64_t version)
 {
-	add(&(struct walk){ .all = r, .svc = "" }, CLU_Q_FORMER_UNITS, CLU_PREFLIGHT_NONE);
+	const struct walk w = { .all = r, .svc = "" };
+	char text[24];
+
+	snprintf(text, sizeof(text), "%llu", (unsigned long long)version);
+	add(&w, CLU_Q_FORMER_UNITS, text);
+	add(&w, CLU_Q_FORMER_DISKS, CLU_PREFLIGHT_NONE);
 }

@@ -19,7 +19,7 @@ void rg_package_units(const struct rg_inst *i, const char *libexec, struct clu_b
 void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, const struct rg_policy *p,
 	const struct rg_inst *i); /* i has a check */
 void rg_require_key(struct rg_requirements *r, const char *path);
-void rg_require_former_units(struct rg_requirements *r);
+void rg_require_former(struct rg_requirements *r, uint64_t version); /* 0: a former service may still be active */
 
 bool rg_is_ocf_element(const struct rg_inst *i);
 

@@ -352,6 +352,18 @@ static bool had_addresses_first(const struct rg *rg, const struct rg_svc *s)
 	return (s->owner || s->last_owner) && s->state != RG_DISABLED && !is_updated && !rg_active_elsewhere(s, 0);
 }
 
+/* One that is removed, or may no longer run on this node, can still be active. */
+static bool has_former_service(const struct rg *rg)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i]->owner && (!c->svcs[i]->policy || c->svcs[i]->owner == rg->self) &&
+			!rg_may_inherit(c, c->svcs[i], rg->self))
+			return true;
+	return c->maintenance;
+}
+
 static void begin(struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
@@ -394,7 +406,7 @@ static void begin(struct rg *rg)
 			p->run.list[k].txn = s->txn;
 	}
 	if (!p->active_only)
-		rg_require_former_units(&p->run);
+		rg_require_former(&p->run, has_former_service(rg) ? 0 : c->version);
 	if (p->run.error)
 		rg->error = p->run.error;
 	else

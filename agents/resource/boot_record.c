@@ -26,13 +26,20 @@ static bool put(FILE *f, const char *source, const char *folder, const char *clu
 	return !addmntent(f, &(struct mntent){ (char *)source, (char *)folder, (char *)"none", option, 0, 0 });
 }
 
+static int remove_record(void)
+{
+	return unlink(BOOT_RECORD) < 0 ? -errno : 1;
+}
+
 static int write_if_changed(const char *text, size_t len)
 {
 	struct clu_buf old = CLU_BUF_INIT;
 	bool is_same = clu_store_read(BOOT_RECORD, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
 
 	clu_buf_free(&old);
-	return is_same ? 0 : clu_store_write(BOOT_RECORD, text, len, 0644);
+	if (is_same)
+		return 0;
+	return clu_store_write(BOOT_RECORD, text, len, 0644) ?: 1;
 }
 
 int boot_record_write(const struct boot_units *units, bool ccsd_runs)
@@ -44,7 +51,7 @@ int boot_record_write(const struct boot_units *units, bool ccsd_runs)
 	int r;
 
 	if (!units->n_disks && !ccsd_runs)
-		return access(BOOT_RECORD, F_OK) == 0 && unlink(BOOT_RECORD) < 0 ? -errno : 0;
+		return access(BOOT_RECORD, F_OK) < 0 ? 0 : remove_record();
 	f = open_memstream(&text, &len);
 	if (!f)
 		return -ENOMEM;

@@ -2,7 +2,7 @@
 /*
  * The services' disks that this machine's fstab or mount units have. A machine keeps its cable to those disks when it leaves its
  * cluster or a failover domain, or when the service is removed, and a second mount destroys them. So a disk stays in the record
- * until the machine no longer has a line or unit for it, or the operator takes it out. hawser-generator reads the record.
+ * until the machine no longer has a line or unit for it, or has it mounted as its own. hawser-generator reads the record.
  * It is in /etc because /var may not be mounted yet when generators run.
  *
  * A line has the format of fstab: SOURCE FOLDER none cluster=NAME. While ccsd runs, and after a crash, cluster.conf and fstab may
@@ -15,9 +15,9 @@
 
 #define BOOT_RECORD "/etc/hawser-disks"
 
-/* Both return 0 or a negative errno. A record without a line is removed. */
+/* 1 if the record has changed, 0 or a negative errno. A record without a line is removed. */
 int boot_record_write(const struct boot_units *units, bool ccsd_runs);
-/* Adds the recorded disks that the units lack. */
+/* Adds the recorded disks that the units lack. 0 or a negative errno. */
 int boot_record_add(struct boot_units *units);
 
 #endif

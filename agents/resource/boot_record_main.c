@@ -50,7 +50,7 @@ static int check(void)
 	if (r < 0)
 		fprintf(stderr, "hawser: " BOOT_RECORD " cannot be read (%s): correct or remove it\n", strerror(-r));
 	for (const struct boot_disk *d = units.disks; d < units.disks + units.n_disks; d++)
-		fprintf(stderr, "hawser: a service of the cluster %s has its disk on %s, and this machine can mount it too: %s\n",
+		fprintf(stderr, "hawser: this machine can mount the disk of a service of the cluster %s on %s: %s\n",
 			d->cluster, d->folder, d->source);
 	if (has_disks)
 		fputs("hawser: the package is not removed. Without it, a boot could mount such a disk while another machine uses it.\n"

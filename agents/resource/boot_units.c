@@ -200,12 +200,12 @@ static bool add_mount(struct boot_units *units, const char *folder, const char *
 	return true;
 }
 
-static void add_source(struct boot_units *units, const struct boot_disk *disk, const char *source)
+static void add_source(struct boot_units *units, const struct boot_disk *disk, const char *source, const char *folder)
 {
 	struct boot_disk *more;
 
 	for (size_t i = 0; i < units->n_disks; i++)
-		if (!strcmp(units->disks[i].source, source) && !strcmp(units->disks[i].folder, disk->folder))
+		if (!strcmp(units->disks[i].source, source) && !strcmp(units->disks[i].folder, folder))
 			return;
 	more = reallocarray(units->disks, units->n_disks + 1, sizeof(*more));
 	if (!more) {
@@ -214,27 +214,59 @@ static void add_source(struct boot_units *units, const struct boot_disk *disk, c
 	}
 	units->disks = more;
 	more[units->n_disks] = *disk;
+	snprintf(more[units->n_disks].folder, BOOT_NAME_MAX, "%s", folder);
 	snprintf(more[units->n_disks++].source, BOOT_NAME_MAX, "%s", source);
 }
 
-/* fstab may have the disk on another folder. It may also have mounts in or from the disk, and a boot fails if those do. */
+static bool has_mount(const struct boot_units *units, const char *folder, const char *guard)
+{
+	char name[BOOT_NAME_MAX];
+
+	if (!boot_mount_unit(folder, ".mount", name))
+		return false;
+	for (size_t i = 0; i < units->n; i++)
+		if (!strcmp(units->list[i].name, name) && !strncmp(units->list[i].guard, guard, UNIT_NAME_MAX))
+			return true;
+	return false;
+}
+
+/* Also those that fstab has in or from the folder: a boot fails if one of them does. */
+static bool add_mounts(struct boot_units *units, const char *folder, const char *guard)
+{
+	char line[PATH_MAX];
+	struct mntent e;
+	FILE *f;
+
+	if (has_mount(units, folder, guard))
+		return true;
+	if (!add_mount(units, folder, guard) || units->error)
+		return false;
+	f = setmntent("/etc/fstab", "re");
+	while (f && getmntent_r(f, &e, line, sizeof(line))) {
+		mount_path_tidy(e.mnt_dir);
+		if (!strcmp(e.mnt_fsname, folder) || mount_path_below(e.mnt_fsname, folder) || mount_path_below(e.mnt_dir, folder))
+			(void)add_mounts(units, e.mnt_dir, guard);
+	}
+	if (f)
+		endmntent(f);
+	return true;
+}
+
+/* fstab may have the disk on another folder. */
 static void add_fstab_lines(struct boot_units *units, const struct boot_disk *disk)
 {
-	const char *folder = disk->folder;
 	FILE *f = setmntent("/etc/fstab", "re");
 
 	for (const struct mntent *e; f && (e = getmntent(f));) {
-		const bool has_disk = !strcmp(e->mnt_fsname, disk->source);
-
 		mount_path_tidy(e->mnt_dir);
-		if ((has_disk || !strcmp(e->mnt_dir, folder)) && !*units->in_fstab)
+		if ((strcmp(e->mnt_fsname, disk->source) != 0 && strcmp(e->mnt_dir, disk->folder) != 0) ||
+			!add_mounts(units, e->mnt_dir, disk->folder))
+			continue;
+		if (!*units->in_fstab)
 			snprintf(units->in_fstab, sizeof(units->in_fstab), "%.255s", e->mnt_dir);
 		/* A source such as "tmpfs" is no disk, and other lines have it too. */
-		if ((has_disk || !strcmp(e->mnt_dir, folder)) && strpbrk(e->mnt_fsname, "/=:"))
-			add_source(units, disk, e->mnt_fsname);
-		if (has_disk || !strcmp(e->mnt_fsname, folder) || mount_path_below(e->mnt_fsname, folder) ||
-			mount_path_below(e->mnt_dir, folder))
-			(void)add_mount(units, e->mnt_dir, folder);
+		if (strpbrk(e->mnt_fsname, "/=:"))
+			add_source(units, disk, e->mnt_fsname, e->mnt_dir);
 	}
 	if (f)
 		endmntent(f);
@@ -250,14 +282,14 @@ static void add_mount_unit(struct boot_units *units, const struct boot_disk *dis
 		if (stat(file, &st) < 0)
 			continue;
 		if (S_ISREG(st.st_mode)) /* or it is masked */
-			add_source(units, disk, file);
+			add_source(units, disk, file, disk->folder);
 		return;
 	}
 }
 
 void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk)
 {
-	if (!add_mount(units, disk->folder, disk->folder))
+	if (!add_mounts(units, disk->folder, disk->folder))
 		return;
 	add_fstab_lines(units, disk);
 	add_mount_unit(units, disk);

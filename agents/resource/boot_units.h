@@ -18,7 +18,7 @@ struct boot_unit {
 /* A service's disk that this machine's own configuration can mount. */
 struct boot_disk {
 	char source[BOOT_NAME_MAX]; /* the first field of its line in fstab, or the file of its mount unit */
-	char folder[BOOT_NAME_MAX]; /* the service's mount point */
+	char folder[BOOT_NAME_MAX]; /* where that mounts it */
 	char cluster[BOOT_NAME_MAX];
 };
 

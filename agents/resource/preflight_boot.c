@@ -13,6 +13,7 @@
 #include "boot_record.h"
 #include "boot_units.h"
 #include "clu_capture.h"
+#include "mount_table.h"
 #include "preflight_devices.h"
 #include "preflight_path.h"
 
@@ -88,7 +89,7 @@ static bool is_boot_target(const char *name)
 }
 
 /* cluster.conf may be newer than the generator's last run. */
-static const struct boot_units *held_units(void)
+static struct boot_units *held_units(void)
 {
 	static struct boot_units held;
 	static bool tried;
@@ -209,14 +210,18 @@ static void name_first(const char *name, size_t n, char detail[CLU_PREFLIGHT_DET
 		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%zu", n - 1);
 }
 
-/* By a newer cluster.conf than rgmanager's, a unit that is about to be stopped would pass for the operator's. */
+/* By a newer cluster.conf than rgmanager's, what is about to be stopped would pass for the operator's. */
+static bool is_settled(const char *version)
+{
+	return held_units()->version == strtoull(version, NULL, 10);
+}
+
 enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	char unit[BOOT_NAME_MAX];
 	size_t n;
 
-	if (!boot_holds_units() || held_units()->error || boot_former_add(held_units()) < 0 ||
-		held_units()->version != strtoull(version, NULL, 10))
+	if (!boot_holds_units() || held_units()->error || boot_former_add(held_units()) < 0 || !is_settled(version))
 		return CLU_A_UNKNOWN;
 	n = boot_former_find(held_units(), state_of, unit);
 	if (n)
@@ -224,14 +229,41 @@ enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREF
 	return n ? CLU_A_FORMER_UNIT : CLU_A_PRESENT;
 }
 
-/* If the record cannot be written, ccsd.service says so at its start and stop. */
-enum clu_answer preflight_former_disks(char detail[CLU_PREFLIGHT_DETAIL_MAX])
+/* A disk that is mounted without a service is the machine's own: the operator has taken it over, or a slip had named it. */
+static void release_mounted_disks(struct boot_units *held)
 {
-	const struct boot_units *held = boot_holds_units() ? held_units() : NULL;
+	struct mount_table mounts;
+	size_t n = held->n_configured;
+
+	if (n == held->n_disks || mount_table_read("/proc/self/mountinfo", &mounts) < 0)
+		return;
+	for (size_t i = n; i < held->n_disks; i++) {
+		const struct mount_entry *top = mount_table_top(&mounts, held->disks[i].folder);
+
+		if (!top || !strcmp(top->type, "autofs"))
+			held->disks[n++] = held->disks[i];
+	}
+	held->n_disks = n;
+	mount_table_free(&mounts);
+}
+
+/*
+ * The guard of a disk needs a run of the generator, and so a reload. If the record cannot be written, ccsd.service says so at
+ * its start and stop. If the reload fails, the next one or the next boot makes up for it.
+ */
+enum clu_answer preflight_former_disks(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	struct boot_units *held = boot_holds_units() ? held_units() : NULL;
+	char path[PATH_MAX];
 
 	if (!held || held->error)
 		return CLU_A_UNKNOWN;
-	(void)boot_record_write(held, true);
+	if (is_settled(version))
+		release_mounted_disks(held);
+	if (boot_record_write(held, true) > 0 && preflight_program("systemctl", path) == CLU_A_PRESENT)
+		(void)clu_capture((const char *[]){ path, "daemon-reload", NULL }, DEADLINE_S, NULL, NULL);
+	if (!is_settled(version))
+		return CLU_A_UNKNOWN;
 	if (held->n_disks == held->n_configured)
 		return CLU_A_PRESENT;
 	name_first(held->disks[held->n_configured].folder, held->n_disks - held->n_configured, detail);

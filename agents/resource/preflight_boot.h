@@ -14,6 +14,6 @@ enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT
 
 /* Each first brings its list up to date: see boot_former.h and boot_record.h. */
 enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
-enum clu_answer preflight_former_disks(char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_former_disks(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

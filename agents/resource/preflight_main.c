@@ -317,7 +317,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_FORMER_UNITS:
 		return preflight_former_units(arguments[0], detail);
 	case CLU_Q_FORMER_DISKS:
-		return preflight_former_disks(detail);
+		return preflight_former_disks(arguments[0], detail);
 	case CLU_Q_IDLE_UNIT:
 		return idle_unit(arguments[0]);
 	case CLU_Q_IDLE_DEVICE:

@@ -93,11 +93,11 @@ static void explain_former(const struct clu_preflight_result *r, struct clu_buf 
 	const char *blank = strchr(r->detail, ' '), *name = blank ? blank + 1 : "NAME";
 
 	if (r->answer == CLU_A_FORMER_DISK) {
-		clu_buf_printf(why, "the disk on %s no longer belongs to a service of this node; systemd does not mount it, "
-				    "since other machines may use it",
+		clu_buf_printf(why, "the disk for %s no longer belongs to a service of this node; systemd does not mount it, "
+				    "since other machines may use it, and a server here would write to the bare folder",
 			blank ? name : "a folder in /etc/hawser-disks");
-		clu_buf_str(remedy, "take it out of /etc/fstab, or remove its mount unit; or, on the only machine that uses it, "
-				    "remove its line from /etc/hawser-disks; then systemctl daemon-reload");
+		clu_buf_str(remedy, "if no other machine uses it, mount it there with mount(8); "
+				    "otherwise take it out of /etc/fstab, or remove its mount unit");
 	} else {
 		clu_buf_printf(why, "%s no longer belongs to a service of this node; it does not run, and the next boot starts it",
 			blank ? name : "an enabled unit in /run/hawser/units");

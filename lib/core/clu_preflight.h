@@ -35,7 +35,7 @@ enum clu_question {
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
 	CLU_Q_REACHABLE = 'l', /* the cgroup or unit of a server: if it runs here, it listens on more than localhost */
 	CLU_Q_FORMER_UNITS = 'H', /* the version of cluster.conf, 0 for none: no enabled unit of a former service is down */
-	CLU_Q_FORMER_DISKS = 'K', /* CLU_PREFLIGHT_NONE: the node's own configuration has no disk of a former service */
+	CLU_Q_FORMER_DISKS = 'K', /* the same: the node's own configuration has no disk of a former service */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
 	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */

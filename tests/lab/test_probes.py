@@ -191,17 +191,39 @@ def test_a_machine_that_has_left_mounts_no_disk(cluster, standby, kind):
     ids=["removed", "forbidden"])
 def test_the_disk_of_a_former_service_is_mounted_only_at_the_operators_word(cluster, standby, change):
     n1 = cluster.lab.nodes[0]
-    warning = "the disk on /var/my-data no longer belongs to a service"
+    warning = "the disk for /var/my-data no longer belongs to a service"
     assert warning not in problems(n1)
     sh(n1, change)
     wait_for(lambda: warning in problems(n1), "the warning")
+    assert standby.run("systemctl", "start", "backup").code
     reboot(standby)
     assert is_active(standby, "own") and not is_mounted(standby, "/var/my-data") and remove_package(standby).code
     wait_for(lambda: warning in problems(n1), "the warning after the boot", timeout=60)
 
     n1.run("clusvcadm", "-d", "s", timeout=60)
-    sh(standby, "sed -i /my-data/d /etc/hawser-disks; systemctl daemon-reload; systemctl start backup")
-    assert is_mounted(standby, "/var/my-data") and warning not in problems(n1)
+    sh(standby, "mount /var/my-data")
+    assert warning not in problems(n1)
+    sh(standby, "umount /var/my-data; systemctl start backup")
+    assert is_mounted(standby, "/var/my-data")
+
+
+@pytest.mark.parametrize("slip", [("/var/disk", "/var/own"), ("/var/my-data", "/srv")], ids=["device", "mountpoint"])
+def test_a_corrected_slip_leaves_a_nodes_own_disk_alone(cluster, slip):
+    n1, n2 = cluster.lab.nodes
+    n2.write("/etc/fstab", "/var/own /srv none bind 0 0\ntmpfs /srv/cache tmpfs defaults 0 0\n")
+    sh(n2, "mkdir -p /var/own/cache; systemctl daemon-reload; systemctl start /srv/cache")
+    put(n1, DISK.replace(*slip), 'autostart="0"')
+    wait_for(lambda: "/var/own /srv " in n2.read("/etc/hawser-disks"), "the record")
+    put(n1, DISK, 'autostart="0"')
+    assert "no longer belongs" not in problems(n1)
+    reboot(n2)
+    assert is_mounted(n2, "/srv") and is_mounted(n2, "/srv/cache")
+
+
+def test_a_boot_does_not_fail_at_a_mount_below_a_held_one(standby):
+    standby.write("/etc/fstab", "/var/disk /mnt ext4 defaults 0 0\ntmpfs /mnt/cache tmpfs defaults 0 0\n")
+    reboot(standby)
+    assert is_active(standby, "local-fs.target") and not is_mounted(standby, "/mnt")
 
 
 def test_systemd_checks_no_disk_of_a_service(cluster, standby):

@@ -348,5 +348,5 @@ void rg_require_former(struct rg_requirements *r, uint64_t version)
 
 	snprintf(text, sizeof(text), "%llu", (unsigned long long)version);
 	add(&w, CLU_Q_FORMER_UNITS, text);
-	add(&w, CLU_Q_FORMER_DISKS, CLU_PREFLIGHT_NONE);
+	add(&w, CLU_Q_FORMER_DISKS, text);
 }

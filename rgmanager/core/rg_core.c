@@ -202,12 +202,14 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_DEVICE:
 		if (rg_tracks_on_device(rg, &ev->u.device))
 			break;
-		if (ev->u.device.what == RG_DEVICE_CHANGED)
+		if (ev->u.device.what == RG_DEVICE_CHANGED) {
 			rg_preflight_soon(rg);
-		else if (ev->u.device.what == RG_DEVICE_LINK_BACK)
+			rg_look_soon(rg);
+		} else if (ev->u.device.what == RG_DEVICE_LINK_BACK) {
 			rg_retry_link_back(rg, ev->u.device.id);
-		else
+		} else {
 			rg_on_device(rg, &ev->u.device);
+		}
 		break;
 	case CLU_NEVENTS:
 		rg->stats.ignored++;

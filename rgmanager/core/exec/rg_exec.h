@@ -57,6 +57,7 @@ void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news); /* before the n
 
 /* rg_renew.c */
 void rg_look_again(struct rg *rg);
+void rg_look_soon(struct rg *rg); /* a mount, an address or a link has changed on this node */
 uint64_t rg_look_deadline(const struct rg *rg);
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
 void rg_say_lacks(struct rg *rg);

@@ -11,11 +11,20 @@
 #include "rg_v7.h"
 
 #define LOOK_AGAIN_MS 10000u
+#define LOOK_PAUSE_MS 2000u /* at least: a machine with containers changes its mounts all the time */
 
 void rg_look_later(struct rg *rg)
 {
-	if (!rg->look_again_ms)
-		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
+	if (rg->look_again_ms)
+		return;
+	rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
+	rg->look_earliest_ms = rg->now_ms + LOOK_PAUSE_MS;
+}
+
+void rg_look_soon(struct rg *rg)
+{
+	if (rg->look_again_ms)
+		rg->look_again_ms = rg->look_earliest_ms;
 }
 
 static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)

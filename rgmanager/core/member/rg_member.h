@@ -100,7 +100,7 @@ struct rg {
 	bool retries_due; /* a service's retry may be */
 	bool recoveries_due; /* a service may have `failures` or `fence_due` */
 	uint64_t recovery_ms; /* when rg_say_recoveries() has work; 0: never */
-	uint64_t look_again_ms; /* for agents that are missing here */
+	uint64_t look_again_ms, look_earliest_ms; /* for missing agents and refused definitions */
 	struct rg_stage_times failover[RG_NSTAGES];
 	char self_name[256];
 	uint64_t seed;

@@ -346,6 +346,30 @@ static void a_refused_definition_is_not_started_by_a_move(void **state)
 	w_free(w);
 }
 
+static void a_refused_definition_is_tried_again_when_the_machine_changes(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
+	struct clu_event unmounted = { .type = CLU_EV_DEVICE, .u.device = { .what = RG_DEVICE_CHANGED } };
+
+	w->fail_code = 5;
+	w_fail(w, "1 validate-all picky:p");
+	w_config(w, CONF("2", ON_1(DISK "<picky name='p'/>")));
+	w_log_reset(w);
+	for (unsigned i = 0; i < 3; i++) {
+		w_step(w, 1, &unmounted);
+		w_time(w, 500);
+	}
+	assert_false(w_logged(w, "validate-all"));
+	w_time(w, 500);
+	assert_true(w_logged(w, "validate-all"));
+	w_time(w, 3000);
+	w_unfail(w);
+	w_step(w, 1, &unmounted);
+	w_time(w, 100);
+	assert_true(w_active(w, 1, "picky:p"));
+	w_free(w);
+}
+
 static void the_remedy_begins_with_the_service_that_is_in_the_way(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
@@ -712,6 +736,7 @@ int main(void)
 		cmocka_unit_test(an_address_is_claimed_in_any_spelling),
 		cmocka_unit_test(a_disk_with_two_names_is_mounted_on_one_node),
 		cmocka_unit_test(a_refused_definition_is_not_started_by_a_move),
+		cmocka_unit_test(a_refused_definition_is_tried_again_when_the_machine_changes),
 		cmocka_unit_test(the_remedy_begins_with_the_service_that_is_in_the_way),
 		cmocka_unit_test(protocol_7_searches_for_a_disk_that_was_mounted_by_hand),
 		cmocka_unit_test(a_frozen_service_holds_what_it_got_while_frozen),

@@ -142,6 +142,8 @@ static const char *harm_of(const Hawser__RgFinding *f)
 		return "former-unit";
 	case CLU_A_FORMER_DISK:
 		return "former-disk";
+	case CLU_A_UNGUARDED:
+		return "disk-unguarded";
 	default:
 		return NULL;
 	}

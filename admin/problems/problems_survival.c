@@ -145,6 +145,8 @@ static void findings(struct problems *p)
 		else if (text_is(item, "harm", "former-disk"))
 			f = problem_add(p, PROBLEM_WARNING, "former-disk", about, "%s still has a mount for the disk of a former service",
 				node);
+		else if (text_is(item, "harm", "disk-unguarded"))
+			f = problem_add(p, PROBLEM_WARNING, "disk-unguarded", about, "%s could mount a service's disk by itself", node);
 		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else

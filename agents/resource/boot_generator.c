@@ -46,7 +46,7 @@ static void drop_in(const char *unit, const char *setting, const char *value)
 
 	snprintf(path, sizeof(path), "%s.d", unit);
 	(void)mkdir(path, 0755);
-	snprintf(path, sizeof(path), "%s.d/50-hawser-guard.conf", unit);
+	snprintf(path, sizeof(path), "%s.d/" BOOT_GUARD, unit);
 	f = fopen(path, "ae");
 	if (f)
 		fprintf(f, "# Only Hawser mounts the disk of a service: see " BOOT_RECORD ".\n[Unit]\n%s%s\n", setting, value);

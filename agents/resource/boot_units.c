@@ -346,7 +346,7 @@ static void add_services(struct boot_units *units, const struct rg_rm *rm)
 
 bool boot_holds_units(void)
 {
-	return !access("/run/systemd/generator.early/" BOOT_MARK, F_OK);
+	return !access(BOOT_EARLY "/" BOOT_MARK, F_OK);
 }
 
 /* ccsd and rgmanager report the faults of the file. */

@@ -8,7 +8,9 @@
 #include <stdint.h>
 
 #define BOOT_NAME_MAX 272
-#define BOOT_MARK "hawser-generator.ran" /* in the generators' early folder, if Hawser is enabled */
+#define BOOT_EARLY "/run/systemd/generator.early"
+#define BOOT_MARK "hawser-generator.ran" /* in that folder, if Hawser is enabled */
+#define BOOT_GUARD "50-hawser-guard.conf" /* a drop-in there */
 
 struct boot_unit {
 	char name[BOOT_NAME_MAX];

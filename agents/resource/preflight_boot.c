@@ -19,6 +19,7 @@
 
 #define MAX_UNITS 4096
 #define DEADLINE_S 3
+#define RELOAD_S 10
 
 static struct unit {
 	char name[BOOT_NAME_MAX];
@@ -247,21 +248,45 @@ static void release_mounted_disks(struct boot_units *held)
 	mount_table_free(&mounts);
 }
 
-/*
- * The guard of a disk needs a run of the generator, and so a reload. If the record cannot be written, ccsd.service says so at
- * its start and stop. If the reload fails, the next one or the next boot makes up for it.
- */
+static bool lacks_guard(const struct boot_units *held)
+{
+	char name[BOOT_NAME_MAX], path[PATH_MAX];
+
+	for (size_t i = 0; i < held->n_disks; i++) {
+		if (!boot_mount_unit(held->disks[i].folder, ".mount", name))
+			continue;
+		snprintf(path, sizeof(path), BOOT_EARLY "/%s.d/" BOOT_GUARD, name);
+		if (access(path, F_OK) < 0)
+			return true;
+	}
+	return false;
+}
+
+/* Only a run of the generator makes or removes a guard, and so only a reload. detail: why it has failed. */
+static bool guard_disks(const struct boot_units *held, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	int r = boot_record_write(held, true);
+	char path[PATH_MAX];
+
+	if (r < 0 && held->n_disks)
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, BOOT_RECORD " cannot be written (%s)", strerror(-r));
+	else if ((r > 0 || lacks_guard(held)) &&
+		 (preflight_program("systemctl", path) != CLU_A_PRESENT ||
+			 clu_capture((const char *[]){ path, "daemon-reload", NULL }, RELOAD_S, NULL, NULL) != 0))
+		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "systemctl daemon-reload has failed");
+	return !*detail;
+}
+
 enum clu_answer preflight_former_disks(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	struct boot_units *held = boot_holds_units() ? held_units() : NULL;
-	char path[PATH_MAX];
 
 	if (!held || held->error)
 		return CLU_A_UNKNOWN;
 	if (is_settled(version))
 		release_mounted_disks(held);
-	if (boot_record_write(held, true) > 0 && preflight_program("systemctl", path) == CLU_A_PRESENT)
-		(void)clu_capture((const char *[]){ path, "daemon-reload", NULL }, DEADLINE_S, NULL, NULL);
+	if (!guard_disks(held, detail))
+		return CLU_A_UNGUARDED;
 	if (!is_settled(version))
 		return CLU_A_UNKNOWN;
 	if (held->n_disks == held->n_configured)

@@ -178,6 +178,11 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
 		return true;
 	}
+	if (r->answer == CLU_A_UNGUARDED) {
+		clu_buf_printf(why, "%s, so systemd may mount a service's disk while another node uses it", r->detail);
+		clu_buf_str(remedy, "remove that cause, or take the services' disks out of /etc/fstab and remove their mount units");
+		return true;
+	}
 	if (r->answer == CLU_A_FORMER_UNIT || r->answer == CLU_A_FORMER_DISK) {
 		explain_former(r, why, remedy);
 		return true;

@@ -97,6 +97,7 @@ enum clu_answer {
 	CLU_A_AT_BOOT = 'b',
 	CLU_A_FORMER_UNIT = 'H', /* the detail is the number of further ones, then a blank and the unit if that fits */
 	CLU_A_FORMER_DISK = 'K', /* the same, with the mount point */
+	CLU_A_UNGUARDED = 'g', /* systemd may mount a service's disk; the detail is the reason */
 	CLU_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };
 

@@ -220,6 +220,14 @@ def test_a_corrected_slip_leaves_a_nodes_own_disk_alone(cluster, slip):
     assert is_mounted(n2, "/srv") and is_mounted(n2, "/srv/cache")
 
 
+def test_a_record_of_disks_that_cannot_be_written_is_reported(standby):
+    assert "may mount" not in problems(standby)
+    sh(standby, "mount --bind /etc/hawser-disks /etc/hawser-disks; echo /var/disk /mnt ext4 noauto >>/etc/fstab")
+    assert "/etc/hawser-disks cannot be written" in problems(standby)
+    sh(standby, "umount /etc/hawser-disks")
+    assert "may mount" not in problems(standby) and standby.run("systemctl", "start", "/mnt").code
+
+
 def test_a_boot_does_not_fail_at_a_mount_below_a_held_one(standby):
     standby.write("/etc/fstab", "/var/disk /mnt ext4 defaults 0 0\ntmpfs /mnt/cache tmpfs defaults 0 0\n")
     reboot(standby)

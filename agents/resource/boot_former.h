@@ -17,7 +17,7 @@ enum boot_state {
 	BOOT_SETTLED, /* it is active, masked or not installed */
 };
 
-/* Counts the listed units that `units` lack, and that are enabled but down. Those that the operator has settled leave the list. */
+/* Counts the listed units that `units` lack, and that are enabled but down. Disabled and settled ones leave the list. */
 size_t boot_former_find(const struct boot_units *units, enum boot_state (*state_of)(const char *unit), char first[BOOT_NAME_MAX]);
 
 #endif

@@ -244,7 +244,8 @@ static bool add_mounts(struct boot_units *units, const char *folder, const char 
 	f = setmntent("/etc/fstab", "re");
 	while (f && getmntent_r(f, &e, line, sizeof(line))) {
 		mount_path_tidy(e.mnt_dir);
-		if (!strcmp(e.mnt_fsname, folder) || mount_path_below(e.mnt_fsname, folder) || mount_path_below(e.mnt_dir, folder))
+		if (!strcmp(e.mnt_fsname, folder) || mount_path_below(e.mnt_fsname, folder) ||
+			mount_path_below(e.mnt_dir, folder))
 			(void)add_mounts(units, e.mnt_dir, guard);
 	}
 	if (f)

@@ -93,8 +93,9 @@ def test_a_unit_that_stays_down_after_its_service_is_reported(cluster):
 
 def test_the_units_of_a_removed_service_are_reported_when_it_has_stopped(cluster):
     n1, n2 = cluster.lab.nodes
+    held_stop = "ExecStop=/bin/sh -c 'while test -e /run/hold; do sleep 0.1; done'\n"
     for node in (n1, n2):
-        node.write(UNITS + "shop.service", SLEEPER.replace("[Install]", "ExecStop=/bin/sleep 4\n[Install]"))
+        node.write(UNITS + "shop.service", SLEEPER.replace("[Install]", held_stop + "[Install]"))
         node.write(UNITS + "shop.timer", "[Timer]\nOnCalendar=yearly\n[Install]\nWantedBy=timers.target\n")
         sh(node, "systemctl enable shop shop.timer")
     assert put(n1, '<systemd name="shop" unit="shop"/>').code == 0
@@ -102,7 +103,10 @@ def test_the_units_of_a_removed_service_are_reported_when_it_has_stopped(cluster
     assert not unit_advice(n1)
     sh(n1, "ccs_tool maintenance on; ccs_tool delservice s")
     assert not unit_advice(n1) and is_active(n1, "shop")
-    sh(n1, "ccs_tool maintenance off")
+    sh(n1, "touch /run/hold; setsid -f ccs_tool maintenance off")
+    wait_for(lambda: n1.run("systemctl", "is-active", "shop").out == "deactivating\n", "the stop")
+    assert not unit_advice(n1)
+    sh(n1, "rm /run/hold")
     wait_for(lambda: len(unit_advice(n1)) == 2, "the warnings", timeout=60)
     assert "the same holds for 1 more" in problems(n1)
     sh(n1, unit_advice(n1)["n1"][0])

@@ -201,6 +201,8 @@ static void watch(struct rg_procs *p, uint64_t id, const char *cgroup, const str
 		/* The last process may have died after the check that has just passed. */
 		w->missing = true;
 		report_death(w);
+	} else if (q->expects_process) {
+		clu_shell_device_said(p->shell, &(struct clu_device){ .what = RG_DEVICE_NO_PROCESS, .id = id });
 	} else if (w->missing && !w->escaped) {
 		/* A second check has passed. An empty cgroup now proves nothing. */
 		clu_log(q->server ? CLU_WARNING : CLU_DEBUG, "%s: it runs outside of its cgroup; its stop is judged by the agent", q->name);

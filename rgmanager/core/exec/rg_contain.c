@@ -45,7 +45,7 @@ void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_bu
 	clu_buf_printf(ret, "%s/%s", rg->opt.cgroup_root, name);
 }
 
-void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file)
+void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file, bool expects_process)
 {
 	struct rg_cgroup_request q;
 
@@ -54,6 +54,7 @@ void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const 
 	memset(&q, 0, sizeof(q));
 	key_file_name(i->key, q.name);
 	q.server = i->meta->processes == RG_PROCESSES_SERVER;
+	q.expects_process = expects_process;
 	if (pid_file && q.server)
 		snprintf(q.pid_file, sizeof(q.pid_file), "%.*s", (int)strcspn(pid_file, "\n"), pid_file);
 	clu_out_device(rg->out, RG_DEVICE_CGROUP_WATCH, id, &q, sizeof(q));

@@ -411,7 +411,7 @@ static void task_ended(struct rg *rg, const struct rg_svc *replica, const struct
 		r->at.joining = r->task.joining;
 		r->at.joining_serial = r->task.serial;
 	} else if (!r->task.syncs) {
-		rg_watch(rg, replica, replica->local->tree, e->tail);
+		rg_watch(rg, replica, replica->local->tree, e->tail, false);
 	}
 }
 

@@ -24,6 +24,7 @@ enum rg_device {
 	RG_DEVICE_LINKS, /* rg_track.h has these two */
 	RG_DEVICE_SURVEY,
 	RG_DEVICE_CHANGED, /* unasked: the mounts, addresses or links of this node have changed */
+	RG_DEVICE_NO_PROCESS, /* answers a CGROUP_WATCH that expects a process, if the cgroup is empty */
 };
 
 struct rg_options;
@@ -38,6 +39,7 @@ struct rg_cgroup_request {
 	char name[RG_CGROUP_NAME_MAX]; /* below cgroup_root */
 	char pid_file[512]; /* WATCH: names a server that is adopted if the cgroup is empty; "": none */
 	bool server; /* WATCH: the resource cannot run without a process */
+	bool expects_process; /* WATCH: a start has just ended, and should have left one */
 	bool shared; /* STOP: another service still uses the resource, and its processes are left alone */
 	uint64_t reply_id; /* STOP: end what is left, and answer with this id; 0: only warn of it */
 	uint32_t grace_ms; /* STOP: between SIGTERM and SIGKILL */

@@ -42,7 +42,7 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 
 /* rg_contain.c */
 void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret); /* nothing: the step runs in none */
-void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file);
+void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file, bool expects_process);
 /* An agent has ended. true: the step goes on until its cgroup is empty, and rg_cgroup_stopped() ends it. */
 bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
 void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d);
@@ -149,7 +149,8 @@ uint64_t rg_slots_deadline(const struct rg *rg);
 void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, const struct clu_child_end *e);
 
 /* rg_watch.c */
-void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */
+/* The resource runs. output: that of its agent. */
+void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output, bool just_started);
 void rg_check_at(struct rg_local *l, struct rg_inst *i, uint64_t due_ms); /* sets the time of its shallowest check */
 void rg_tree_use(struct rg_local *l, struct rg_inst *tree); /* the caller keeps or frees the former tree */
 uint64_t rg_share_bits(struct rg_inst *tree); /* trees without a bit in common share no resource */

@@ -112,6 +112,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
 	l->never_started = false;
+	l->deaths = s->failures ? l->deaths : 0;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
 	if (!l->active) {
@@ -228,7 +229,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 		s->local->failed_txn = s->local->op.txn;
 		s->local->restarts.max = s->policy ? s->policy->max_restarts : 0;
 		s->local->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
-		m.restarts_exceeded = rg_window_exceeded(&s->local->restarts, rg->now_ms);
+		m.restarts_exceeded = s->local->op.crash_loop || rg_window_exceeded(&s->local->restarts, rg->now_ms);
 		if (m.restarts_exceeded)
 			s->local->restarts.n = 0;
 		else
@@ -521,16 +522,19 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local->op;
+	bool has_started = st->kind == RG_STEP_START || st->kind == RG_STEP_RECOVER;
 
 	rg_copy_step_done(rg, s, st, e->tail);
-	st->inst->death_logged = false;
+	st->inst->process_ended = false;
 	op->found = op->found || st->kind == RG_STEP_CHECK;
 	if (st->kind == RG_STEP_START || op->look == RG_LOOK_NEW_GUEST)
 		rg_mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)
 		rg_mark_stopped(st->inst);
+	if (has_started)
+		st->inst->started_ms = rg->now_ms;
 	if (st->kind != RG_STEP_STOP)
-		rg_watch(rg, s, st->inst, e->tail);
+		rg_watch(rg, s, st->inst, e->tail, has_started);
 	if (st->kind == RG_STEP_RECOVER) {
 		op->recovering = false;
 		op->why[0] = '\0';

@@ -37,14 +37,23 @@ uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i)
 	return clu_fnv64(clu_fnv64(CLU_FNV64_BASIS, s->name, strlen(s->name)), i->key, strlen(i->key));
 }
 
-void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output)
+/* The start of any other resource may leave no process, and its status need not pass before the first interval has ended. */
+static bool needs_process(const struct rg_inst *i)
+{
+	for (unsigned k = 0; k < i->meta->n_params; k++)
+		if (names_a_pid_file(i->values[k].name))
+			return true;
+	return i->has_died;
+}
+
+void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output, bool just_started)
 {
 	const char *line = output ? strstr(output, WATCH_LINE "/") : NULL;
 	const char *path = line ? line + strlen(WATCH_LINE) : pid_file(i);
 
 	if (path)
 		clu_out_device(rg->out, RG_DEVICE_WATCH, rg_watch_id(s, i), path, strcspn(path, "\n"));
-	rg_cgroup_watch(rg, rg_watch_id(s, i), i, path);
+	rg_cgroup_watch(rg, rg_watch_id(s, i), i, path, just_started && (line || needs_process(i)));
 }
 
 void rg_check_at(struct rg_local *l, struct rg_inst *i, uint64_t due_ms)
@@ -76,12 +85,14 @@ static bool has_address(const struct rg_inst *i, const void *bytes, size_t len)
 
 static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst *i, const struct clu_device *d)
 {
-	if (d->what == RG_DEVICE_DIED && rg_watch_id(s, i) == d->id) {
+	if ((d->what == RG_DEVICE_DIED || d->what == RG_DEVICE_NO_PROCESS) && rg_watch_id(s, i) == d->id) {
 		/* The pid file's watch and the cgroup both report one death. */
-		if (!i->death_logged)
-			clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
+		if (!i->process_ended)
+			clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended",
+				d->what == RG_DEVICE_DIED ? "its process has ended: it is checked now"
+							  : "its start has left no process: it is checked now",
 				"service=%s", s->name);
-		i->death_logged = true;
+		i->process_ended = true;
 	} else if (d->what == RG_DEVICE_ADDRESS && has_address(i, d->data, d->len)) {
 		clu_out_note(rg->out, CLU_INFO, "rg.address", i->key, "", "lost", "its address or link is gone: it is checked now",
 			"service=%s", s->name);

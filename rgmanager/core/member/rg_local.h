@@ -48,6 +48,7 @@ struct rg_op {
 	enum rg_look look;
 	bool found; /* LOOK: a check has passed, or has timed out in RG_LOOK_ALL */
 	bool stuck; /* STOP: a resource that had been started did not stop. CHECK: the failed one asks for fencing */
+	bool crash_loop; /* CHECK: it has failed, and restarts on this node have not helped */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];
@@ -133,6 +134,7 @@ struct rg_local {
 	uint32_t moved[RG_NCAUSES];
 	struct rg_heard_resources heard;
 	struct rg_window restarts;
+	uint32_t deaths; /* of its processes on this node, with no stable run in between (rg_check.c) */
 	struct rg_retry retry;
 	bool never_started; /* since its last start began here, a resource has failed to start, or to stop without a start */
 	uint64_t timed_txn, timer_ms; /* the transition that rg_recovery_report.c times, and when that time is over */

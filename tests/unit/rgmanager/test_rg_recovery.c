@@ -134,6 +134,76 @@ static void a_service_keeps_its_node_through_a_pause(void **state)
 	}
 }
 
+#define SERVER(attrs, own) HEAD("1") DOMAINS "<service name='web' domain='d' " attrs "><program name='p' " own "/></service>" TAIL
+
+/* The server on n1 dies, and the pause before its restart passes. */
+static void kill_server(struct world *w)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = RG_DEVICE_DIED, .id = w->watched } };
+
+	w_fail(w, "1 status program:p");
+	w_step(w, 1, &ev);
+	w_run(w);
+	for (unsigned s = 0; s < 30 && !w_active(w, 2, "program:p") && !w_logged(w, "start program:p"); s++)
+		w_time(w, 1000);
+	w_unfail(w);
+	w_log_reset(w);
+}
+
+static struct world *killed(const char *conf, unsigned times)
+{
+	struct world *w = running(conf, 2, RG_PROTO_MAX);
+
+	w_log_reset(w);
+	while (times--)
+		kill_server(w);
+	return w;
+}
+
+static void the_fifth_death_in_a_row_moves_the_service(void **state)
+{
+	static const char *const confs[] = { SERVER("", ""), SERVER("", "__independent_subtree='1'"),
+		SERVER("recovery='relocate'", "__independent_subtree='1'") };
+
+	for (unsigned i = 0; i < sizeof(confs) / sizeof(confs[0]); i++) {
+		struct world *w = killed(confs[i], 4);
+
+		w_expect(w, WEB, RG_STARTED, 1);
+		kill_server(w);
+		w_expect(w, WEB, RG_STARTED, 2);
+		w_free(w);
+	}
+}
+
+static void a_stable_run_or_an_operator_ends_the_count_of_deaths(void **state)
+{
+	for (unsigned by_operator = 0; by_operator < 2; by_operator++) {
+		struct world *w = killed(SERVER("", ""), 4);
+
+		if (by_operator)
+			assert_int_equal(w_result(w, w_op(w, 1, "restart", WEB, 0)), RG_ESUCCESS);
+		else
+			w_time(w, RG_STABLE_MS);
+		kill_server(w);
+		w_expect(w, WEB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
+static void a_configured_limit_replaces_the_count_of_deaths(void **state)
+{
+	static const char *const confs[] = { SERVER("max_restarts='9' restart_expire_time='600'", ""),
+		SERVER("recovery='restart-disable'", ""),
+		SERVER("", "__independent_subtree='1' __max_restarts='9' __restart_expire_time='600'") };
+
+	for (unsigned i = 0; i < sizeof(confs) / sizeof(confs[0]); i++) {
+		struct world *w = killed(confs[i], 6);
+
+		w_expect(w, WEB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
 static void fail_to_stop(struct world *w, const char *op)
 {
 	w_fail(w, "1 stop script:web");
@@ -350,6 +420,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pauses_double_up_to_half_a_minute),
+		cmocka_unit_test(the_fifth_death_in_a_row_moves_the_service),
+		cmocka_unit_test(a_stable_run_or_an_operator_ends_the_count_of_deaths),
+		cmocka_unit_test(a_configured_limit_replaces_the_count_of_deaths),
 		cmocka_unit_test(a_failed_check_fences_once_in_a_series),
 		cmocka_unit_test(the_usual_recovery_follows_where_fencing_cannot_help),
 		cmocka_unit_test(the_attribute_of_a_service_holds_for_its_resources_and_instances),

@@ -305,6 +305,37 @@ static void need_unit(struct clu_needs *of, const char *unit)
 			ask(of, free_ports, "%s\t%s\t%s\t%s", s->name, flags, stem, s->files);
 }
 
+/* Do these options make the server's program read the package's configuration? */
+static bool runs_as_packaged(const struct server *s, const char *options)
+{
+	char word[NAME_MAX_BYTES];
+	bool names_file = false;
+
+	if (!options || !strchr(options, '/'))
+		return !s->shares;
+	while (*(options += strspn(options, " ")) && next_word(&options, word))
+		names_file |= is_among(word, s->files);
+	return names_file;
+}
+
+/*
+ * The agent "anything" knows only the process that it has started. HAProxy binds a port that is in use, so the package's unit
+ * would answer clients beside it, and through each restart.
+ */
+static void need_program(struct clu_needs *of, const char *path)
+{
+	const char *program = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+	char unit[NAME_MAX_BYTES];
+
+	for (const struct server *s = servers; s < servers + sizeof(servers) / sizeof(servers[0]); s++) {
+		if (!is_among(program, s->units) || !runs_as_packaged(s, value_of(of, "cmdline_options")))
+			continue;
+		for (const char *units = s->units; next_word(&units, unit);)
+			ask(of, not_at_boot, "%s", unit);
+		ask(of, free_ports, "%s\t%c\t" CLU_PREFLIGHT_NONE "\t%s", s->name, CLU_PORT_AS_WRITTEN, s->files);
+	}
+}
+
 static const struct clu_need guard_daemon = { CLU_Q_DAEMON, .subject = "dlmd, which holds its guard lock,",
 	.origin = CLU_NEED_OF_NODE };
 
@@ -327,6 +358,8 @@ void clu_res_needs(struct clu_needs *of)
 		ask(of, guard_daemon, "dlmd");
 	if (has_type(of, "ocf:iSCSITarget"))
 		need_iscsi_daemon(of);
+	if (has_type(of, "ocf:anything") && value_of(of, "binfile"))
+		need_program(of, value_of(of, "binfile"));
 	if (of->is_ocf)
 		need_ocf_files(of);
 	else if (kind == CLU_RES_ADDRESS)

@@ -57,6 +57,23 @@ def reboot(node):
              timeout=150)
 
 
+@pytest.mark.parametrize("file, is_same", [("haproxy.cfg", True), ("other.cfg", False)])
+def test_a_package_does_not_serve_beside_its_program_under_anything(cluster, file, is_same):
+    n1, n2 = cluster.lab.nodes
+    for node in (n1, n2):
+        sh(node, "mkdir -p /etc/haproxy /var/lib/haproxy/dev")
+        for name, port in (("haproxy.cfg", 8080), ("other.cfg", 8081)):
+            node.write("/etc/haproxy/" + name, "frontend f\n  mode http\n  bind :%d\n" % port)
+    done = put(n1, IP + '<ocf name="proxy" type="anything" binfile="/usr/sbin/haproxy" pidfile="/run/proxy.pid" '
+               'cmdline_options="-db  -f /etc/haproxy/%s"/>' % file)
+    assert done.code == 0, done
+    cluster.wait_service("service:s", owner="n1")
+    sh(n2, "systemctl enable --now haproxy")
+    assert ("another program listens on port 8080: haproxy" in problems(n1)) == is_same
+    reboot(n2)
+    assert is_active(n2, "haproxy") != is_same
+
+
 def unit_advice(node):
     """For each node, the command for a leftover and the one for its own server."""
     return {name: commands for name, *commands in re.findall(

@@ -10,7 +10,7 @@ libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf
 libclucore_la_SOURCES += lib/core/clu_mix.h lib/core/clu_search.h lib/core/clu_secret.h lib/core/clu_secret.c
 libclucore_la_SOURCES += lib/core/clu_track.h lib/core/clu_track.c lib/core/clu_track_conf.h lib/core/clu_track_conf.c
 libclucore_la_SOURCES += lib/core/clu_votes.h lib/core/clu_votes.c lib/core/clu_state_file.h lib/core/clu_pb.h
-libclucore_la_SOURCES += lib/core/clu_arena.h lib/core/clu_arena.c
+libclucore_la_SOURCES += lib/core/clu_arena.h lib/core/clu_arena.c lib/core/clu_udev.h lib/core/clu_udev.c
 libclucore_la_SOURCES += lib/core/clu_resource.h lib/core/clu_resource.c lib/core/clu_resource_types.c \
 	lib/core/clu_resource_order.h lib/core/clu_resource_order.c lib/core/clu_resource_needs.h \
 	lib/core/clu_resource_needs.c lib/core/clu_preflight.h lib/core/clu_preflight.c

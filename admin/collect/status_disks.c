@@ -12,6 +12,7 @@
 #include "clu_core.h"
 #include "clu_export.h"
 #include "clu_path.h"
+#include "clu_udev.h"
 #include "problems_parts.h"
 #include "status_parts.h"
 
@@ -31,17 +32,12 @@ static void find_devices(const struct clu_res *res, glob_t *ret)
 	const char *device = clu_res_device(res), *group = clu_res_value(res, CLU_RES_SUBJECT);
 	char pattern[PATH_MAX];
 
-	if (device && !strncmp(device, "LABEL=", strlen("LABEL=")))
-		snprintf(pattern, sizeof(pattern), "/dev/disk/by-label/%s", strchr(device, '=') + 1);
-	else if (device && !strncmp(device, "UUID=", strlen("UUID=")))
-		snprintf(pattern, sizeof(pattern), "/dev/disk/by-uuid/%s", strchr(device, '=') + 1);
-	else if (device && !strncmp(device, "/dev/", strlen("/dev/")))
-		snprintf(pattern, sizeof(pattern), "%s", device);
-	else if (group && clu_res_is(res, CLU_RES_VOLUME))
+	if (device && (clu_udev_link(device, pattern) || !strncmp(device, "/dev/", strlen("/dev/")))) {
+		(void)glob(pattern, GLOB_NOESCAPE, NULL, ret);
+	} else if (group && clu_res_is(res, CLU_RES_VOLUME)) {
 		snprintf(pattern, sizeof(pattern), "/dev/%s/*", group);
-	else
-		return;
-	(void)glob(pattern, 0, NULL, ret);
+		(void)glob(pattern, 0, NULL, ret);
+	}
 }
 
 /* Both are kernel names. The device is the disk, a partition of it, or mapped onto it. A RAID may outlive the disk. */

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "clu_capture.h"
+#include "clu_udev.h"
 #include "mount_hidden.h"
 #include "mount_table.h"
 #include "preflight_path.h"
@@ -27,20 +28,7 @@ static struct mount_table mounts;
 
 const char *preflight_tag_value(const char *name, char path[PATH_MAX])
 {
-	static const char *const tags[][2] = { { "UUID=", "uuid" }, { "LABEL=", "label" }, { "PARTUUID=", "partuuid" },
-		{ "PARTLABEL=", "partlabel" }, { "-U", "uuid" }, { "-L", "label" }, { "--uuid=", "uuid" },
-		{ "--label=", "label" } };
-
-	for (unsigned i = 0; i < sizeof(tags) / sizeof(tags[0]) && !strpbrk(name, "\"'"); i++) {
-		const char *value = name + strnlen(name, strlen(tags[i][0]));
-
-		if (strncmp(name, tags[i][0], strlen(tags[i][0])) != 0)
-			continue;
-		value += *value == ' ';
-		snprintf(path, PATH_MAX, "/dev/disk/by-%s/%s", tags[i][1], value);
-		return value;
-	}
-	return NULL;
+	return strpbrk(name, "\"'") ? NULL : clu_udev_link(name, path);
 }
 
 /* 0: no block device has the name. */

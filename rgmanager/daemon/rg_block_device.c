@@ -4,27 +4,15 @@
 #include "rg_block_device.h"
 
 #include <limits.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
-static const struct {
-	const char *tag, *folder;
-} tags[] = {
-	{ "UUID=", "/dev/disk/by-uuid" },
-	{ "LABEL=", "/dev/disk/by-label" },
-	{ "PARTUUID=", "/dev/disk/by-partuuid" },
-	{ "PARTLABEL=", "/dev/disk/by-partlabel" },
-};
+#include "clu_udev.h"
 
 uint64_t rg_block_device_number(const char *name)
 {
 	char path[PATH_MAX];
 	struct stat st;
 
-	snprintf(path, sizeof(path), "%s", name);
-	for (size_t i = 0; i < sizeof(tags) / sizeof(tags[0]); i++)
-		if (!strncmp(name, tags[i].tag, strlen(tags[i].tag)))
-			snprintf(path, sizeof(path), "%s/%s", tags[i].folder, name + strlen(tags[i].tag));
+	clu_udev_link(name, path);
 	return *path == '/' && stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
 }

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "clu_resource.h"
+#include "clu_udev.h"
 
 #define COUNT(a) (sizeof(a) / sizeof((a)[0]))
 
@@ -118,12 +119,30 @@ static void truth_values_are_spelt_like_the_default(void **state)
 	assert_string_equal(clu_res_agent_spelling("True", "False", true), "True");
 }
 
+static void a_tag_becomes_the_link_of_udev(void **state)
+{
+	static const char *const links[][2] = { { "LABEL=/data", "/dev/disk/by-label/\\x2fdata" },
+		{ "LABEL=\"my data\"", "/dev/disk/by-label/my\\x20data" }, { "-U 0A-1b", "/dev/disk/by-uuid/0A-1b" },
+		{ "PARTLABEL=d\u00e9j\u00e0", "/dev/disk/by-partlabel/d\u00e9j\u00e0" }, { "/dev/sdb", "/dev/sdb" } };
+	char path[PATH_MAX], slashes[PATH_MAX] = "LABEL=";
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(links) / sizeof(links[0]); i++) {
+		assert_int_equal(!clu_udev_link(links[i][0], path), *links[i][0] == '/');
+		assert_string_equal(path, links[i][1]);
+	}
+	memset(slashes + strlen(slashes), '/', PATH_MAX / 2);
+	assert_ptr_equal(clu_udev_link(slashes, path), slashes + strlen("LABEL="));
+	assert_in_range(strlen(path), PATH_MAX - 5, PATH_MAX - 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(identities),
 		cmocka_unit_test(a_volume_overlaps_only_its_group),
 		cmocka_unit_test(relations),
+		cmocka_unit_test(a_tag_becomes_the_link_of_udev),
 		cmocka_unit_test(truth_values_are_spelt_like_the_default),
 	};
 

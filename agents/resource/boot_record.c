@@ -4,16 +4,19 @@
 #include "boot_record.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_path.h"
 #include "clu_store.h"
 
 #define ALL "*"
 #define OPTION "cluster="
+#define RELEASED "%s/released-disks"
 
 static const char head[] = "# Disks of a cluster's services. systemd does not mount them, even while Hawser is disabled: see rgmanager(8).\n"
 			   "# When no other machine uses a disk any more: remove its line, and run systemctl daemon-reload.\n";
@@ -26,23 +29,23 @@ static bool put(FILE *f, const char *source, const char *folder, const char *clu
 	return !addmntent(f, &(struct mntent){ (char *)source, (char *)folder, (char *)"none", option, 0, 0 });
 }
 
-static int remove_record(void)
+static int remove_list(const char *path)
 {
-	return unlink(BOOT_RECORD) < 0 ? -errno : 1;
+	return unlink(path) < 0 ? -errno : 1;
 }
 
-static int write_if_changed(const char *text, size_t len)
+static int write_if_changed(const char *path, const char *text, size_t len)
 {
 	struct clu_buf old = CLU_BUF_INIT;
-	bool is_same = clu_store_read(BOOT_RECORD, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
+	bool is_same = clu_store_read(path, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
 
 	clu_buf_free(&old);
 	if (is_same)
 		return 0;
-	return clu_store_write(BOOT_RECORD, text, len, 0644) ?: 1;
+	return clu_store_write(path, text, len, 0644) ?: 1;
 }
 
-int boot_record_write(const struct boot_units *units, bool ccsd_runs)
+static int write_list(const char *path, const char *comment, const struct boot_units *units, bool ccsd_runs)
 {
 	char *text = NULL;
 	size_t len = 0;
@@ -51,16 +54,29 @@ int boot_record_write(const struct boot_units *units, bool ccsd_runs)
 	int r;
 
 	if (!units->n_disks && !ccsd_runs)
-		return access(BOOT_RECORD, F_OK) < 0 ? 0 : remove_record();
+		return access(path, F_OK) < 0 ? 0 : remove_list(path);
 	f = open_memstream(&text, &len);
 	if (!f)
 		return -ENOMEM;
-	ok = fputs(head, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster));
+	ok = fputs(comment, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster));
 	for (const struct boot_disk *d = units->disks; d < units->disks + units->n_disks && ok; d++)
 		ok = put(f, d->source, d->folder, d->cluster);
-	r = fclose(f) == 0 && ok ? write_if_changed(text, len) : -ENOMEM;
+	r = fclose(f) == 0 && ok ? write_if_changed(path, text, len) : -ENOMEM;
 	free(text);
 	return r;
+}
+
+int boot_record_write(const struct boot_units *units, bool ccsd_runs)
+{
+	return write_list(BOOT_RECORD, head, units, ccsd_runs);
+}
+
+int boot_released_write(const struct boot_units *units)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), RELEASED, clu_path(CLU_PATH_RUN));
+	return write_list(path, "", units, false);
 }
 
 /* Without a readable cluster.conf, the other lines are all that is known. */
@@ -82,9 +98,9 @@ static bool is_configured(const struct boot_units *units, const char *source)
 	return false;
 }
 
-int boot_record_add(struct boot_units *units)
+static int add_list(const char *path, struct boot_units *units)
 {
-	FILE *f = setmntent(BOOT_RECORD, "re");
+	FILE *f = setmntent(path, "re");
 
 	if (!f)
 		return errno == ENOENT ? 0 : -errno;
@@ -102,4 +118,17 @@ int boot_record_add(struct boot_units *units)
 	}
 	endmntent(f);
 	return units->error;
+}
+
+int boot_record_add(struct boot_units *units)
+{
+	return add_list(BOOT_RECORD, units);
+}
+
+int boot_released_add(struct boot_units *units)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), RELEASED, clu_path(CLU_PATH_RUN));
+	return add_list(path, units);
 }

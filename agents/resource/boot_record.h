@@ -20,4 +20,11 @@ int boot_record_write(const struct boot_units *units, bool ccsd_runs);
 /* Adds the recorded disks that the units lack. 0 or a negative errno. */
 int boot_record_add(struct boot_units *units);
 
+/*
+ * The disks that have left the record during this boot, because they were found mounted. That may have been a look at the data.
+ * The list is a file in /run, in the same format. Both return as the functions above do.
+ */
+int boot_released_add(struct boot_units *units);
+int boot_released_write(const struct boot_units *units);
+
 #endif

@@ -185,8 +185,27 @@ def test_the_disk_of_a_former_service_is_mounted_only_at_the_operators_word(clus
     n1.run("clusvcadm", "-d", "s", timeout=60)
     sh(standby, "mount /var/my-data")
     assert warning not in problems(n1)
-    sh(standby, "umount /var/my-data; systemctl start backup")
+    sh(standby, "umount /var/my-data")
+    assert warning in problems(n1) and standby.run("systemctl", "start", "backup").code
+    sh(standby, "mount /var/my-data")
+    assert warning not in problems(n1)
+    reboot(standby)
     assert is_mounted(standby, "/var/my-data")
+
+
+def test_the_owner_holds_what_an_update_takes_out_of_its_service(cluster):
+    n1 = cluster.lab.nodes[0]
+    for node in cluster.lab.nodes:
+        node.write(UNITS + "shop.service", SLEEPER)
+    assert put(n1, IP + DISK + '<systemd name="shop" unit="shop"/>').code == 0
+    cluster.wait_service("service:s", owner="n1")
+    sh(n1, "echo /var/disk /var/my-data ext4 defaults 0 0 >/etc/fstab; systemctl enable shop")
+    assert "no longer belongs" not in problems(n1)
+    assert put(n1, IP).code == 0
+    wait_for(lambda: "the disk for /var/my-data no longer belongs" in problems(n1), "the warning")
+    assert list(unit_advice(n1)) == ["n1"]
+    reboot(n1)
+    assert not is_mounted(n1, "/var/my-data")
 
 
 @pytest.mark.parametrize("slip", [("/var/disk", "/var/own"), ("/var/my-data", "/srv")], ids=["device", "mountpoint"])

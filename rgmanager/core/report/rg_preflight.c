@@ -352,15 +352,19 @@ static bool had_addresses_first(const struct rg *rg, const struct rg_svc *s)
 	return (s->owner || s->last_owner) && s->state != RG_DISABLED && !is_updated && !rg_active_elsewhere(s, 0);
 }
 
-/* One that is removed, or may no longer run on this node, can still be active. */
+/* One that is removed, or may no longer run on this node, can still be active. So can a resource that an update removes. */
 static bool has_former_service(const struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	for (unsigned i = 0; i < c->n_svcs; i++)
-		if (c->svcs[i]->owner && (!c->svcs[i]->policy || c->svcs[i]->owner == rg->self) &&
-			!rg_may_inherit(c, c->svcs[i], rg->self))
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *s = c->svcs[i];
+
+		if (s->owner && (!s->policy || s->owner == rg->self) && !rg_may_inherit(c, s, rg->self))
 			return true;
+		if (s->local->active && (s->local->next || s->local->rebuild))
+			return true;
+	}
 	return c->maintenance;
 }
 

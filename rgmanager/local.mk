@@ -45,6 +45,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_readers.c \
 	rgmanager/core/machine/rg_sighting.c \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
+	rgmanager/core/exec/rg_crash_loop.c \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
 	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \
 	rgmanager/core/state/rg_answer.c rgmanager/core/state/rg_answer.h rgmanager/core/place/rg_able.c \

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define INIT_SCRIPTS "/etc/init.d/"
 #define DEBIAN_POSTGRES "/etc/postgresql/"
 #define NAME_MAX_BYTES 320
 #define POSTGRES "postgresql postgres-8"
@@ -370,6 +369,6 @@ void clu_res_needs(struct clu_needs *of)
 		need_router_file(of);
 	else if (kind == CLU_RES_UNIT && subject)
 		need_unit(of, subject);
-	else if (kind == CLU_RES_SCRIPT && subject && !strncmp(subject, INIT_SCRIPTS, strlen(INIT_SCRIPTS)))
-		need_unit(of, subject + strlen(INIT_SCRIPTS));
+	else if (kind == CLU_RES_SCRIPT && subject && !strncmp(subject, CLU_RES_INIT_SCRIPTS, strlen(CLU_RES_INIT_SCRIPTS)))
+		need_unit(of, subject + strlen(CLU_RES_INIT_SCRIPTS));
 }

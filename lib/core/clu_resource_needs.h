@@ -6,6 +6,8 @@
 #include "clu_preflight.h"
 #include "clu_resource.h"
 
+#define CLU_RES_INIT_SCRIPTS "/etc/init.d/"
+
 enum clu_need_origin {
 	CLU_NEED_MAY_BE_PROVIDED, /* by a resource that starts earlier */
 	CLU_NEED_OF_NODE, /* no resource installs a package or a user, frees a port, or moves a server's data */

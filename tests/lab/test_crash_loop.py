@@ -39,7 +39,7 @@ def pair():
 def expect_move(cluster, name):
     first, second = cluster.lab.nodes
     wait_for(lambda: second.pids_of(name), "the server on the other node")
-    assert "%s has ended 5 times in a row" % name in first.log("rgmanager.log")
+    assert "%s has failed 5 times in a row" % name in first.log("rgmanager.log")
 
 
 def test_a_server_that_cannot_be_restarted_moves(cluster):

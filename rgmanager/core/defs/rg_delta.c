@@ -105,6 +105,7 @@ static void keep_state(const struct rg_inst *old, struct rg_inst *now)
 {
 	now->state = old->state;
 	now->has_died = old->has_died;
+	now->checked = old->checked;
 	now->started_ms = old->started_ms;
 	memcpy(now->check_ms, old->check_ms, sizeof(now->check_ms));
 	keep_events(old->failures, &now->failures);

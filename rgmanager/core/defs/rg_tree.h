@@ -18,6 +18,11 @@ enum rg_inst_state { RG_I_STOPPED,
 	RG_I_STARTED,
 	RG_I_FAILED,
 	RG_I_DISABLED };
+enum rg_checked {
+	RG_NOT_CHECKED,
+	RG_HAS_PASSED,
+	RG_HAS_FAILED,
+};
 enum rg_independent { RG_DEPENDENT,
 	RG_INDEPENDENT,
 	RG_NON_CRITICAL };
@@ -77,8 +82,9 @@ struct rg_inst {
 	bool left_active; /* an earlier rgmanager may have started it, whatever `state` says */
 	bool interrupted; /* it was stopped, and its last action was a start that rgmanager ended early */
 	bool suspected; /* a process or address of it was lost since its last agent began */
-	bool process_ended; /* a process of it has ended, and no agent of it has answered since */
+	bool process_ended; /* a process of it has ended, and no agent of it has succeeded since */
 	bool has_died; /* a check has failed after that, now or in an earlier run: it needs a process */
+	enum rg_checked checked; /* since started_ms */
 	uint64_t started_ms; /* end of its last start or recover */
 	uint64_t check_ms[RG_MAX_CHECKS]; /* last end of each check, in the order of `actions`; 0 = never */
 	uint32_t restarts_in_a_row; /* of an independent subtree ... */

@@ -4,12 +4,7 @@
  * due; and what follows a failure: `recover` of the agent, a restart of an
  * independent part in place, or word to all that the service failed.
  */
-#include <stdio.h>
-#include <string.h>
-
 #include "rg_exec_priv.h"
-
-#define MAX_DEATHS 5u /* in a row; as many starts as systemd gives a unit */
 
 static uint64_t check_due(const struct rg_inst *i, unsigned k)
 {
@@ -97,38 +92,6 @@ static bool pause_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, st
 	return false;
 }
 
-/*
- * Many starts succeed once the server is forked. If it then ends time after time, the restart has failed as surely as if the
- * agent had said so. true: the service moves. A limit in cluster.conf takes the place of this one.
- */
-static bool is_crash_loop(const struct rg *rg, struct rg_svc *s, struct rg_inst *i, const struct rg_inst *part)
-{
-	struct rg_local *l = s->local;
-
-	if (!i->process_ended)
-		return false;
-	i->process_ended = false; /* the check after a subtree's pause finds the same death */
-	i->has_died = true;
-	if (!s->policy || s->policy->max_restarts || (s->policy->recovery != RG_RESTART && s->policy->recovery != RG_RELOCATE))
-		return false;
-	if (part && (part->restarts.max || part->independent == RG_NON_CRITICAL))
-		return false;
-	l->deaths = rg->now_ms < i->started_ms + RG_STABLE_MS ? l->deaths + 1 : 1;
-	return l->deaths >= MAX_DEATHS;
-}
-
-static void end_crash_loop(struct rg_local *l, const struct rg_inst *i)
-{
-	char why[sizeof(l->op.why)];
-
-	snprintf(why, sizeof(why), "the process of %.60s has ended %u times in a row; %.*s", i->key, l->deaths,
-		(int)sizeof(why) - 120, l->op.why);
-	memcpy(l->op.why, why, sizeof(why));
-	l->deaths = 0;
-	l->op.failed = l->op.crash_loop = true;
-	l->op.stuck = i->failure_fences;
-}
-
 static void ignore_failure(struct rg_op *op)
 {
 	op->recovering = false;
@@ -153,10 +116,8 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 		ignore_failure(op);
 		return;
 	}
-	if (is_crash_loop(rg, s, i, part)) {
-		end_crash_loop(s->local, i);
+	if (rg_crash_loop_ends(rg, s, i, part))
 		return;
-	}
 	if (!op->recovering && rg_inst_action(i, "recover") >= 0) {
 		op->recovering = true;
 		op->plan.steps[op->at].kind = RG_STEP_RECOVER;

@@ -40,6 +40,9 @@ uint64_t rg_check_deadline(const struct rg_svc *s);
 bool rg_check_plan(struct rg *rg, struct rg_svc *s);
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 
+/* rg_crash_loop.c: counts the failed check of i, whose independent subtree is `part`. true: the service has failed, and moves. */
+bool rg_crash_loop_ends(const struct rg *rg, struct rg_svc *s, struct rg_inst *i, const struct rg_inst *part);
+
 /* rg_contain.c */
 void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret); /* nothing: the step runs in none */
 void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file, bool expects_process);

@@ -112,7 +112,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
 	l->never_started = false;
-	l->deaths = s->failures ? l->deaths : 0;
+	l->failures_here = s->failures ? l->failures_here : 0;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
 	if (!l->active) {
@@ -531,6 +531,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 		rg_mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)
 		rg_mark_stopped(st->inst);
+	st->inst->checked = has_started ? RG_NOT_CHECKED : RG_HAS_PASSED;
 	if (has_started)
 		st->inst->started_ms = rg->now_ms;
 	if (st->kind != RG_STEP_STOP)

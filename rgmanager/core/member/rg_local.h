@@ -134,7 +134,7 @@ struct rg_local {
 	uint32_t moved[RG_NCAUSES];
 	struct rg_heard_resources heard;
 	struct rg_window restarts;
-	uint32_t deaths; /* of its processes on this node, with no stable run in between (rg_check.c) */
+	uint32_t failures_here; /* failed checks on this node, with no stable run in between (rg_crash_loop.c) */
 	struct rg_retry retry;
 	bool never_started; /* since its last start began here, a resource has failed to start, or to stop without a start */
 	uint64_t timed_txn, timer_ms; /* the transition that rg_recovery_report.c times, and when that time is over */

@@ -30,6 +30,7 @@ uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s); /* th
 /* The services that have to leave the node before s starts there, by apart= and by demand=. From *at = 0 until NULL. */
 struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
 struct rg_svc *rg_next_taking_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
+bool rg_has_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* another node could run it */
 /* Why no other node would run the service if this one were fenced; NULL: one would. */
 const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* Its node is drained, and no other one can run it (why_not). */

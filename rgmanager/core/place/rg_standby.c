@@ -50,18 +50,30 @@ static bool is_standby(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	return rg_could_run(c, heir, nodeid) && has_room(c, heir, nodeid) && has_its_needs(c, heir, nodeid);
 }
 
-const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+/* Puts the nodes that stay without that one into others. */
+static bool find_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct rg_ids *others)
 {
-	struct rg_ids others = { 0 };
 	bool any = false;
 
 	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
 		if (n->nodeid == nodeid || !n->present || n->leaving || n->lost || rg_is_to_be_fenced(c, n->nodeid))
 			continue;
-		rg_ids_add(&others, n->nodeid);
+		rg_ids_add(others, n->nodeid);
 		any = any || is_standby(c, s, n->nodeid);
 	}
-	if (!any)
+	return any;
+}
+
+bool rg_has_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	return find_standby(c, s, nodeid, &(struct rg_ids){ 0 });
+}
+
+const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	struct rg_ids others = { 0 };
+
+	if (!find_standby(c, s, nodeid, &others))
 		return "no other node could take over";
 	return rg_rm_has_quorum(c->rm, others.id, others.n) ? NULL : "the other nodes would lose quorum";
 }

@@ -190,6 +190,35 @@ static void a_stable_run_or_an_operator_ends_the_count_of_deaths(void **state)
 	}
 }
 
+static void other_failures_move_it_later_and_those_of_an_init_script_as_soon(void **state)
+{
+	static const char *const confs[] = { WITH("", ""),
+		HEAD("1") DOMAINS "<service name='web' domain='d'><script name='web' file='/etc/init.d/web'>"
+				  "<action name='status' interval='90'/></script></service>" TAIL };
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct world *w = crashing(confs[i], 2, RG_PROTO_MAX);
+
+		for (unsigned s = 0; s < 1000 && !w_active(w, 2, "script:web"); s++)
+			w_time(w, 1000);
+		w_expect(w, WEB, RG_STARTED, 2);
+		assert_int_equal(starts(w), i ? 5 : 10);
+		w_free(w);
+	}
+}
+
+static void without_a_standby_a_dying_subtree_leaves_the_rest_alone(void **state)
+{
+	struct world *w = running(SERVER("", "__independent_subtree='1'"), 1, RG_PROTO_MAX);
+	uint64_t txn = w_svc(w, 1, WEB)->txn;
+
+	w_log_reset(w);
+	for (unsigned i = 0; i < 6; i++)
+		kill_server(w);
+	assert_int_equal(w_svc(w, 1, WEB)->txn, txn);
+	w_free(w);
+}
+
 static void a_configured_limit_replaces_the_count_of_deaths(void **state)
 {
 	static const char *const confs[] = { SERVER("max_restarts='9' restart_expire_time='600'", ""),
@@ -422,6 +451,8 @@ int main(void)
 		cmocka_unit_test(pauses_double_up_to_half_a_minute),
 		cmocka_unit_test(the_fifth_death_in_a_row_moves_the_service),
 		cmocka_unit_test(a_stable_run_or_an_operator_ends_the_count_of_deaths),
+		cmocka_unit_test(other_failures_move_it_later_and_those_of_an_init_script_as_soon),
+		cmocka_unit_test(without_a_standby_a_dying_subtree_leaves_the_rest_alone),
 		cmocka_unit_test(a_configured_limit_replaces_the_count_of_deaths),
 		cmocka_unit_test(a_failed_check_fences_once_in_a_series),
 		cmocka_unit_test(the_usual_recovery_follows_where_fencing_cannot_help),

@@ -4,48 +4,46 @@
 #include "boot_record.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "clu_path.h"
 #include "clu_store.h"
 
 #define ALL "*"
 #define OPTION "cluster="
-#define RELEASED "%s/released-disks"
+#define FORMER "former,"
 
 static const char head[] = "# Disks of a cluster's services. systemd does not mount them, even while Hawser is disabled: see rgmanager(8).\n"
 			   "# When no other machine uses a disk any more: remove its line, and run systemctl daemon-reload.\n";
 
-static bool put(FILE *f, const char *source, const char *folder, const char *cluster)
+static bool put(FILE *f, const char *source, const char *folder, const char *cluster, bool is_former)
 {
-	char option[sizeof(OPTION) + BOOT_NAME_MAX];
+	char option[sizeof(FORMER OPTION) + BOOT_NAME_MAX];
 
-	snprintf(option, sizeof(option), OPTION "%s", cluster);
+	snprintf(option, sizeof(option), "%s" OPTION "%s", is_former ? FORMER : "", cluster);
 	return !addmntent(f, &(struct mntent){ (char *)source, (char *)folder, (char *)"none", option, 0, 0 });
 }
 
-static int remove_list(const char *path)
+static int remove_record(void)
 {
-	return unlink(path) < 0 ? -errno : 1;
+	return unlink(BOOT_RECORD) < 0 ? -errno : 1;
 }
 
-static int write_if_changed(const char *path, const char *text, size_t len)
+static int write_if_changed(const char *text, size_t len)
 {
 	struct clu_buf old = CLU_BUF_INIT;
-	bool is_same = clu_store_read(path, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
+	bool is_same = clu_store_read(BOOT_RECORD, len + 1, &old) == 0 && old.len == len && !memcmp(old.data, text, len);
 
 	clu_buf_free(&old);
 	if (is_same)
 		return 0;
-	return clu_store_write(path, text, len, 0644) ?: 1;
+	return clu_store_write(BOOT_RECORD, text, len, 0644) ?: 1;
 }
 
-static int write_list(const char *path, const char *comment, const struct boot_units *units, bool ccsd_runs)
+int boot_record_write(const struct boot_units *units, bool ccsd_runs)
 {
 	char *text = NULL;
 	size_t len = 0;
@@ -54,29 +52,16 @@ static int write_list(const char *path, const char *comment, const struct boot_u
 	int r;
 
 	if (!units->n_disks && !ccsd_runs)
-		return access(path, F_OK) < 0 ? 0 : remove_list(path);
+		return access(BOOT_RECORD, F_OK) < 0 ? 0 : remove_record();
 	f = open_memstream(&text, &len);
 	if (!f)
 		return -ENOMEM;
-	ok = fputs(comment, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster));
+	ok = fputs(head, f) >= 0 && (!ccsd_runs || put(f, ALL, ALL, units->cluster, false));
 	for (const struct boot_disk *d = units->disks; d < units->disks + units->n_disks && ok; d++)
-		ok = put(f, d->source, d->folder, d->cluster);
-	r = fclose(f) == 0 && ok ? write_if_changed(path, text, len) : -ENOMEM;
+		ok = put(f, d->source, d->folder, d->cluster, d->is_former);
+	r = fclose(f) == 0 && ok ? write_if_changed(text, len) : -ENOMEM;
 	free(text);
 	return r;
-}
-
-int boot_record_write(const struct boot_units *units, bool ccsd_runs)
-{
-	return write_list(BOOT_RECORD, head, units, ccsd_runs);
-}
-
-int boot_released_write(const struct boot_units *units)
-{
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), RELEASED, clu_path(CLU_PATH_RUN));
-	return write_list(path, "", units, false);
 }
 
 /* Without a readable cluster.conf, the other lines are all that is known. */
@@ -98,15 +83,15 @@ static bool is_configured(const struct boot_units *units, const char *source)
 	return false;
 }
 
-static int add_list(const char *path, struct boot_units *units)
+int boot_record_add(struct boot_units *units)
 {
-	FILE *f = setmntent(path, "re");
+	FILE *f = setmntent(BOOT_RECORD, "re");
 
 	if (!f)
 		return errno == ENOENT ? 0 : -errno;
 	for (const struct mntent *e; (e = getmntent(f));) {
 		const char *option = strstr(e->mnt_opts, OPTION);
-		struct boot_disk disk;
+		struct boot_disk disk = { .is_former = !strncmp(e->mnt_opts, FORMER, strlen(FORMER)) };
 
 		snprintf(disk.source, sizeof(disk.source), "%s", e->mnt_fsname);
 		snprintf(disk.folder, sizeof(disk.folder), "%s", e->mnt_dir);
@@ -118,17 +103,4 @@ static int add_list(const char *path, struct boot_units *units)
 	}
 	endmntent(f);
 	return units->error;
-}
-
-int boot_record_add(struct boot_units *units)
-{
-	return add_list(BOOT_RECORD, units);
-}
-
-int boot_released_add(struct boot_units *units)
-{
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), RELEASED, clu_path(CLU_PATH_RUN));
-	return add_list(path, units);
 }

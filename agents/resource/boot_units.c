@@ -302,7 +302,7 @@ static bool add_resource(void *units, const struct rg_resource *r)
 	struct visit v = { units, &r->res };
 	struct clu_needs needs = { r->res.type, !strcmp(clu_node_name(r->res.def), CLU_RES_OCF), .attr = attr_of,
 		.take = take_need, .ctx = &v };
-	struct boot_disk disk;
+	struct boot_disk disk = { 0 };
 
 	clu_res_needs(&needs);
 	if (needs.error)

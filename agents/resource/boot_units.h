@@ -22,6 +22,7 @@ struct boot_disk {
 	char source[BOOT_NAME_MAX]; /* the first field of its line in fstab, or the file of its mount unit */
 	char folder[BOOT_NAME_MAX]; /* where that mounts it */
 	char cluster[BOOT_NAME_MAX];
+	bool is_former; /* it was found without a service, and not mounted: only the operator ends its hold */
 };
 
 struct boot_units {

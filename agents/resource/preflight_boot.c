@@ -230,50 +230,24 @@ enum clu_answer preflight_former_units(const char *version, char detail[CLU_PREF
 	return n ? CLU_A_FORMER_UNIT : CLU_A_PRESENT;
 }
 
-static bool is_mounted(const struct mount_table *mounts, const struct boot_disk *disk)
-{
-	const struct mount_entry *top = mount_table_top(mounts, disk->folder);
-
-	return top && strcmp(top->type, "autofs") != 0;
-}
-
-/* A shutdown unmounts a disk with nofail or _netdev while rgmanager still runs. */
-static bool is_shutting_down(void)
-{
-	char path[PATH_MAX];
-	struct clu_buf out = CLU_BUF_INIT;
-	bool stopping;
-
-	if (preflight_program("systemctl", path) == CLU_A_PRESENT)
-		(void)clu_capture((const char *[]){ path, "show", "-pSystemState", NULL }, DEADLINE_S, &out, NULL);
-	stopping = strstr(clu_buf_text(&out), "=stopping");
-	clu_buf_free(&out);
-	return stopping;
-}
-
 /*
- * A disk that is mounted without a service is the machine's own: the operator has taken it over, or a slip had named it.
- * If it is unmounted before the next boot, the mount may have been a look at the data, and the disk is held again.
+ * A disk that stays mounted when its service has gone is the machine's own, which a slip in cluster.conf had named.
+ * A later mount proves nothing: it may be a look at the data.
  */
-static void sort_disks(struct boot_units *held, struct boot_units *released, bool may_release)
+static void sort_former_disks(struct boot_units *held, bool services_have_stopped)
 {
 	struct mount_table mounts;
-	size_t n = 0;
+	size_t n = held->n_configured;
 
-	if ((!released->n_disks && held->n_disks == held->n_configured) || mount_table_read("/proc/self/mountinfo", &mounts) < 0)
+	if (n == held->n_disks || mount_table_read("/proc/self/mountinfo", &mounts) < 0)
 		return;
-	for (size_t i = 0; i < released->n_disks; i++)
-		if (is_mounted(&mounts, &released->disks[i]) || is_shutting_down())
-			released->disks[n++] = released->disks[i];
-		else
-			boot_units_add_disk(held, &released->disks[i]);
-	released->n_disks = n;
-	n = held->n_configured;
-	for (size_t i = n; i < held->n_disks; i++)
-		if (may_release && is_mounted(&mounts, &held->disks[i]))
-			boot_units_add_disk(released, &held->disks[i]);
-		else
+	for (size_t i = n; i < held->n_disks; i++) {
+		const struct mount_entry *top = mount_table_top(&mounts, held->disks[i].folder);
+
+		held->disks[i].is_former |= !top || !strcmp(top->type, "autofs");
+		if (held->disks[i].is_former || !services_have_stopped)
 			held->disks[n++] = held->disks[i];
+	}
 	held->n_disks = n;
 	mount_table_free(&mounts);
 }
@@ -307,31 +281,14 @@ static bool guard_disks(const struct boot_units *held, char detail[CLU_PREFLIGHT
 	return !*detail;
 }
 
-/* The record comes first: a disk that is held again is then always in one of the two files. */
-static bool review_disks(struct boot_units *held, bool may_release, char detail[CLU_PREFLIGHT_DETAIL_MAX])
-{
-	struct boot_units released = { 0 };
-	int r = boot_released_add(&released);
-
-	if (r == 0)
-		sort_disks(held, &released, may_release);
-	if (r == 0)
-		r = held->error ?: released.error;
-	if (guard_disks(held, detail) && r == 0)
-		r = boot_released_write(&released);
-	if (r < 0 && !*detail)
-		snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "its list in /run cannot be updated (%s)", strerror(-r));
-	boot_units_free(&released);
-	return !*detail;
-}
-
 enum clu_answer preflight_former_disks(const char *version, char detail[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	struct boot_units *held = boot_holds_units() ? held_units() : NULL;
 
 	if (!held || held->error)
 		return CLU_A_UNKNOWN;
-	if (!review_disks(held, is_settled(version), detail))
+	sort_former_disks(held, is_settled(version));
+	if (!guard_disks(held, detail))
 		return CLU_A_UNGUARDED;
 	if (!is_settled(version))
 		return CLU_A_UNKNOWN;

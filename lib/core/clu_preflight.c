@@ -96,8 +96,8 @@ static void explain_former(const struct clu_preflight_result *r, struct clu_buf 
 		clu_buf_printf(why, "the disk for %s no longer belongs to a service of this node; systemd does not mount it, "
 				    "since other machines may use it, and a server here would write to the bare folder",
 			blank ? name : "a folder in /etc/hawser-disks");
-		clu_buf_str(remedy, "if no other machine uses it, mount it there with mount(8), and leave it mounted; "
-				    "otherwise take it out of /etc/fstab, or remove its mount unit");
+		clu_buf_str(remedy, "if no other machine uses it, delete its lines in /etc/hawser-disks, run systemctl "
+				    "daemon-reload, and mount it; otherwise take it out of /etc/fstab, or remove its mount unit");
 	} else {
 		clu_buf_printf(why, "%s no longer belongs to a service of this node; it does not run, and the next boot starts it",
 			blank ? name : "an enabled unit in /run/hawser/units");

@@ -184,13 +184,12 @@ def test_the_disk_of_a_former_service_is_mounted_only_at_the_operators_word(clus
 
     n1.run("clusvcadm", "-d", "s", timeout=60)
     sh(standby, "mount /var/my-data")
-    assert warning not in problems(n1)
+    assert warning in problems(n1)
     sh(standby, "umount /var/my-data")
-    assert warning in problems(n1) and standby.run("systemctl", "start", "backup").code
-    sh(standby, "mount /var/my-data")
-    assert warning not in problems(n1)
-    reboot(standby)
-    assert is_mounted(standby, "/var/my-data")
+    assert standby.run("systemctl", "start", "backup").code
+    assert "delete its lines in /etc/hawser-disks, run systemctl daemon-reload, and mount it; otherwise" in problems(n1)
+    sh(standby, "sed -i /my-data/d /etc/hawser-disks; systemctl daemon-reload; systemctl start backup")
+    assert is_mounted(standby, "/var/my-data") and warning not in problems(n1)
 
 
 def test_the_owner_holds_what_an_update_takes_out_of_its_service(cluster):
@@ -216,6 +215,8 @@ def test_a_corrected_slip_leaves_a_nodes_own_disk_alone(cluster, slip):
     put(n1, DISK.replace(*slip), 'autostart="0"')
     wait_for(lambda: "/var/own /srv " in n2.read("/etc/hawser-disks"), "the record")
     put(n1, DISK, 'autostart="0"')
+    assert "no longer belongs" not in problems(n1)
+    sh(n2, "systemctl stop /srv")
     assert "no longer belongs" not in problems(n1)
     reboot(n2)
     assert is_mounted(n2, "/srv") and is_mounted(n2, "/srv/cache")

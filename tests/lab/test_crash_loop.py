@@ -20,7 +20,10 @@ esac
 """ % ACTIONS
 RM = """<service name="boxed" autostart="0"><box name="boxed"/></service>
 <service name="scripted" autostart="0">
-<script name="scripted" file="/etc/scripted.sh"><action name="status" depth="*" interval="1h"/></script></service>"""
+<script name="scripted" file="/etc/scripted.sh"><action name="status" depth="*" interval="1h"/></script></service>
+<service name="remote" autostart="0">
+<script name="remote" file="/etc/init.d/remote"><action name="status" depth="*" interval="1"/></script></service>"""
+REMOTE = "#!/bin/sh\necho $1 >>/run/calls\ncase $1 in\nstart) : >/run/up ;;\nstatus) [ -e /run/up ] ;;\nesac\n"
 
 
 @pytest.fixture(name="cluster", scope="module")
@@ -30,6 +33,7 @@ def pair():
         for node in lab.nodes:
             node.write("/etc/agents/box", AGENT, 0o755)
             node.write("/etc/scripted.sh", SCRIPT, 0o755)
+            node.write("/etc/init.d/remote", REMOTE, 0o755)
             boot = node.read("/etc/rc.local").replace("rgmanager rgmanager", "rgmanager rgmanager -a /etc/agents")
             node.write("/etc/rc.local", boot, 0o755)
         cluster.start()
@@ -56,3 +60,11 @@ def test_a_first_start_that_leaves_no_process_is_checked_at_once(cluster):
     node.write("/etc/typo", "")
     node.run("clusvcadm", "-e", "boxed", "-m", node.name, timeout=30)
     expect_move(cluster, "boxed")
+
+
+def test_a_script_that_never_had_a_process_gets_its_interval_to_become_ready(cluster):
+    node = cluster.lab.nodes[0]
+    node.run("clusvcadm", "-e", "remote", "-m", node.name, timeout=30, check=True)
+    node.run("rm", "/run/up", check=True)
+    wait_for(lambda: node.read("/run/calls").count("start\nstatus\n") == 2, "a check after the restart")
+    assert "script:remote: ended" not in node.log("rgmanager.log")

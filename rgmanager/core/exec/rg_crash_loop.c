@@ -51,7 +51,7 @@ bool rg_crash_loop_ends(const struct rg *rg, struct rg_svc *s, struct rg_inst *i
 	if (i->checked == RG_HAS_FAILED)
 		return false;
 	i->checked = RG_HAS_FAILED;
-	i->has_died |= died;
+	i->has_died |= i->process_ended;
 	l->failures_here = was_stable ? 1 : l->failures_here + 1;
 	if (l->failures_here < (died ? MAX_DEATHS : MAX_FAILURES) || !has_no_limit(s, part) ||
 		!rg_has_standby(&rg->cluster, s, rg->self))

@@ -111,7 +111,8 @@ static void on_findings(void *ctx, const struct pulse_findings *f)
 			 (f->reach.lost_networks < old->lost_networks || (!old->servers && f->reach.servers));
 	json_t *answer;
 
-	s->report.lacks_link = f->no_link[0] != '\0';
+	/* A track's change comes with the links of the last round, which on_links() may have corrected since. */
+	s->report.lacks_link = pulse_neigh_lacks_link(s->neigh);
 	if (f->reach.plan) {
 		s->found = *f;
 		s->measured = true;

@@ -238,13 +238,13 @@ def test_the_set_up_of_the_machine(n1):
 
 def test_times_and_fencing(n1):
     """What is allowed in cluster.conf, and costs a node or its services one day."""
-    n1.write("/root/fence_broken", "#!/bin/sh\necho 'the password is refused'\nexit 1\n", 0o755)
+    n1.write("/etc/fence_broken", "#!/bin/sh\necho 'the password is refused'\nexit 1\n", 0o755)
     method = '<fence><method name="m"><device name="%s"/></method></fence>'
     text = conf().replace('token="600" consensus="800"/>', 'token="600" consensus="800"/><fence_daemon post_join_delay="0"/>'
                           '<cman expected_votes="3"/><quorumd label="q" votes="1" interval="1" tko="10" watchdog_device="/dev/none">'
                           '<heuristic program="true" interval="5" tko="5"/></quorumd>')
     text = text.replace("<altname name=\"n2-priv\"/>", "<altname name=\"n2-priv\"/>" + method % "broken")
-    text = text.replace("</clusternodes>", '</clusternodes><fencedevices><fencedevice name="broken" agent="/root/fence_broken"/>'
+    text = text.replace("</clusternodes>", '</clusternodes><fencedevices><fencedevice name="broken" agent="/etc/fence_broken"/>'
                         '<fencedevice name="spare" agent="fence_nobody_has"/></fencedevices>')
     text = text.replace("</cluster>", '<rm><service name="s"><ocf name="o" type="NobodyHas"/></service></rm></cluster>')
     n1.write(CLUSTER_CONF, text)

@@ -56,8 +56,8 @@ def test_first_router_of_a_running_cluster_asks_for_active_links():
     with cluster.lab as lab:
         cluster.start()
         n1 = lab.nodes[0]
-        n1.write("/root/new.conf", lab_conf.cluster_conf(version=2))
-        n1.run("ccs_tool", "update", "/root/new.conf", timeout=60, check=True)
+        n1.write("/var/new.conf", lab_conf.cluster_conf(version=2))
+        n1.run("ccs_tool", "update", "/var/new.conf", timeout=60, check=True)
         wait_for(lambda: lab.clients[0].ask(lab_conf.URL, 1)[0].ok, lambda: cluster.report(n1), timeout=60)
         wait_for(lambda: "totem.link_mode: not set -> active: a node takes it over when it starts"
                  in n1.run("cman_tool", "status", "--json").out, lambda: cluster.report(n1), timeout=60)

@@ -32,8 +32,8 @@ def pair_that_gets_a_router():
     cluster = lab_cluster.make(2, conf(1, idle + SERVICE.split("<lvs", 1)[0] + "</service>"), web=2, clients=1)
     with cluster.lab as lab:
         cluster.start()
-        lab.nodes[0].write("/root/new.conf", conf(2, SERVICE))
-        lab.nodes[0].run("ccs_tool", "update", "/root/new.conf", timeout=60, check=True)
+        lab.nodes[0].write("/var/new.conf", conf(2, SERVICE))
+        lab.nodes[0].run("ccs_tool", "update", "/var/new.conf", timeout=60, check=True)
         yield cluster
 
 
@@ -140,7 +140,7 @@ def test_faulty_file_of_a_standby_is_a_problem(cluster):
     router, standby = roles(cluster)
     router.write(lab_conf.LVS_CF, good)
     standby.write(lab_conf.LVS_CF, good.replace("scheduler =", "shceduler ="))
-    router.write("/root/new.conf", conf(9, SERVICE.split("<router", 1)[0] + "</lvs></service>"))
-    router.run("ccs_tool", "update", "--force", "/root/new.conf", timeout=60, check=True)
+    router.write("/var/new.conf", conf(9, SERVICE.split("<router", 1)[0] + "</lvs></service>"))
+    router.run("ccs_tool", "update", "--force", "/var/new.conf", timeout=60, check=True)
     wait_for(lambda: "is refused by lvsd" in router.run("clustat", "--survival").out,
              lambda: router.run("clustat", "--survival").out, every=1)

@@ -74,17 +74,6 @@ def test_rule_4_a_review_that_hides_a_restart(play):
     assert len(found) == 1 and "wrong review" in found[0] and "server app" in found[0]
 
 
-def test_rule_4_lays_a_slow_restart_to_its_own_update(play):
-    def harm(admin):
-        for node in admin.site.members:
-            script = node.read("/etc/life/app")
-            node.write("/etc/life/app", script.replace("\n", '\n[ "$1" != start ] || sleep 4\n', 1), 0o755)
-            admin.later(lambda node=node, script=script: node.write("/etc/life/app", script, 0o755))
-
-    assert not play(harm, ("edit", "rename", "rm/service[@name='app']/script", "store"),
-                    ("edit", "set", "fence_daemon", "post_join_delay", "61"))
-
-
 def test_rules_3_and_5_a_firewall_that_no_tool_knows(life, play, monkeypatch):
     def harm(admin):
         for node in admin.site.members:

@@ -306,8 +306,7 @@ class Admin:
         def rests() -> bool:
             """Between the start of a copy and its promotion, no service moves for a moment."""
             looks = 1 + 2 * (self.site.conf.find("rm/service[@replication]") is not None)
-            return (time.time() > since + 2 and not any(map(life_kernel.starts_or_stops, self.running()))
-                    and all(self.is_at_rest(2) for _ in range(looks)))
+            return time.time() > since + 2 and all(self.is_at_rest(2) for _ in range(looks))
 
         if self.quiet and not within(30, rests):
             self.log("  the cluster is still busy, so rule 4 is off for this round")

@@ -123,10 +123,3 @@ def places(seen: Picture) -> set[tuple[str, str, int]]:
 
 def is_stalled(node: Any) -> bool:
     return read_file(node.cgroup + "/cgroup.freeze").strip() == "1"
-
-
-def starts_or_stops(node: Any) -> bool:
-    """An agent of rgmanager does. A service stays "started" while an update restarts some of its resources."""
-    children = [child for pid in node.pids_of("rgmanager")
-                for child in read_file("/proc/%d/task/%d/children" % (pid, pid)).split()]
-    return any(read_file("/proc/%s/cmdline" % child).endswith(("\0start\0", "\0stop\0")) for child in children)

@@ -67,7 +67,7 @@ static int from_file(const struct rehearse *x, struct clu_buf *ret)
 static void take_service(const Hawser__RgServiceInfo *from, Hawser__RgServiceState *ret)
 {
 	ret->name = from->name;
-	ret->state = from->state == RG_MIGRATING ? RG_STARTED : from->state;
+	ret->state = from->state == RG_MIGRATING || from->restarting ? RG_STARTED : from->state;
 	ret->owner = from->owner;
 	ret->last_owner = from->last_owner;
 	ret->transition_us = from->transition_us;

@@ -65,7 +65,7 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
 }
 
-/* A snapshot of release 1.0.0 has none of this. Each owner reports its deferred updates again. */
+/* A snapshot of release 1.0.0 has none of this. Each owner reports its deferred updates and restarts again. */
 static void drop_answers(struct rg_cluster *c)
 {
 	c->round = 0;
@@ -75,7 +75,7 @@ static void drop_answers(struct rg_cluster *c)
 	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		c->svcs[i]->round = c->svcs[i]->n_obstacles = c->svcs[i]->hides_data = 0;
-		c->svcs[i]->planned = c->svcs[i]->deferred = c->svcs[i]->req_force = false;
+		c->svcs[i]->planned = c->svcs[i]->deferred = c->svcs[i]->restarting = c->svcs[i]->req_force = false;
 	}
 }
 

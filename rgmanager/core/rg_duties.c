@@ -45,7 +45,7 @@ static void reset_services(struct rg *rg)
 		l->inited = l->inherited = left && rg->opt.no_init_stop && (l->active || rg_was_left_running(rg, l));
 		l->look = left && !l->inited;
 		/* The transitions of the old state mean nothing in the new one. */
-		l->done_txn = l->failed_txn = l->deferral_txn = l->looked = l->op.txn = 0;
+		l->done_txn = l->failed_txn = l->deferral_txn = l->restarting_txn = l->looked = l->op.txn = 0;
 	}
 }
 

@@ -22,7 +22,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.txn = s->txn;
 	m.code = code;
 	m.why = (char *)why;
-	m.number = code == RG_O_DEFERRED && !s->deferred;
+	m.number = (code == RG_O_DEFERRED && !s->deferred) || (code == RG_O_RESTARTING && !s->restarting);
 	rg_send(rg, &m);
 }
 
@@ -163,15 +163,20 @@ static bool must_wait(const struct rg *rg, const struct rg_svc *s)
 	return (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && !rg_tree_includes(s->local->tree, s->local->next);
 }
 
-/* Other services may run on top of anything but an independent subtree. */
+/* Clients and other services may depend on anything but an independent subtree. */
+static bool interrupts(const struct rg_plan *down)
+{
+	for (unsigned k = 0; k < down->n; k++)
+		if (!rg_independent_part(down->steps[k].inst))
+			return true;
+	return false;
+}
+
 static bool stops_under_others(const struct rg *rg, const struct rg_svc *s, const struct rg_plan *down)
 {
 	unsigned at = 0;
 
-	for (unsigned k = 0; k < down->n; k++)
-		if (!rg_independent_part(down->steps[k].inst))
-			return rg_next_to_stop_first(&rg->cluster, s, &at);
-	return false;
+	return interrupts(down) && rg_next_to_stop_first(&rg->cluster, s, &at);
 }
 
 static void apply(struct rg *rg, struct rg_svc *s)
@@ -191,6 +196,7 @@ static void apply(struct rg *rg, struct rg_svc *s)
 		l->op.plan = down;
 		l->op.plan.error = down.error ?: up.error;
 		l->op.n_down = down.n;
+		l->restarting |= up.n && interrupts(&down);
 		down = (struct rg_plan){ 0 };
 		for (unsigned i = 0; i < up.n; i++)
 			rg_plan_add(&l->op.plan, up.steps[i].inst, up.steps[i].kind, rg_step_name(up.steps[i].kind));
@@ -209,6 +215,18 @@ void rg_change_report_deferral(struct rg *rg, struct rg_svc *s)
 		return;
 	l->deferral_txn = s->txn;
 	send_result(rg, s, RG_O_DEFERRED, "");
+}
+
+void rg_change_report_restart(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	bool runs_here = s->state == RG_STARTED && s->owner == rg->self;
+
+	l->restarting &= runs_here && (l->unfinished || (l->op.kind && l->op.kind != RG_OP_CHECK));
+	if (!runs_here || l->restarting == s->restarting || l->restarting_txn == s->txn)
+		return;
+	l->restarting_txn = s->txn;
+	send_result(rg, s, RG_O_RESTARTING, "");
 }
 
 bool rg_change_act(struct rg *rg, struct rg_svc *s)

@@ -32,6 +32,7 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s); /* false: it has no new def
 void rg_change_end_hung_start(struct rg *rg, struct rg_svc *s); /* if an update has changed or removed that resource */
 bool rg_change_finish_start(struct rg *rg, struct rg_svc *s); /* plans the starts left after that; false: none was ended */
 void rg_change_report_deferral(struct rg *rg, struct rg_svc *s);
+void rg_change_report_restart(struct rg *rg, struct rg_svc *s); /* tells all members when rg_svc.restarting must change */
 bool rg_change_holds_checks(const struct rg *rg, const struct rg_svc *s);
 void rg_change_validated(struct rg *rg, struct rg_svc *s);
 

@@ -220,8 +220,10 @@ void rg_local_act(struct rg *rg)
 	follow_shutdown(rg);
 	stop_again(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		if (concerns_us(rg, rg->cluster.svcs[i]))
+		if (concerns_us(rg, rg->cluster.svcs[i])) {
 			act(rg, rg->cluster.svcs[i]);
+			rg_change_report_restart(rg, rg->cluster.svcs[i]);
+		}
 		if (rg->cluster.svcs[i]->local->active || rg->cluster.svcs[i]->local->recorded_conf)
 			rg_definition_record(rg, rg->cluster.svcs[i]);
 		any_gone |= rg->cluster.svcs[i]->gone;

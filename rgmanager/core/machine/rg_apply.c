@@ -21,7 +21,10 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 		rg_svc_answer(rg, s, RG_EFAIL, why);
 	}
 	covered = rg_obstacle_at(s, s->owner, RG_FILES_COVERED);
-	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : covered ? covered->why : m->why);
+	if (home)
+		rg_svc_answer(rg, s, RG_ERELO, "no other node could run it");
+	else
+		rg_svc_answer(rg, s, RG_ESUCCESS, covered ? covered->why : m->why);
 	rg_arm_dependents(rg, s);
 }
 
@@ -148,6 +151,10 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		s->deferred = m->number;
 		s->local->deferral_txn = 0;
 		break;
+	case RG_O_RESTARTING:
+		s->restarting = m->number;
+		s->local->restarting_txn = 0;
+		break;
 	case RG_O_CONF_RESTART:
 		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
 		rg_route_aim(s, s->owner);
@@ -182,7 +189,8 @@ static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *
 		rg->stats.stale_results++;
 		return;
 	}
-	if (s->state == RG_STARTED || (s->state == RG_STARTING && m->code == RG_O_CONF_RESTART && rg_has(&rg->cluster, RG_F_ANSWERS)))
+	if (s->state == RG_STARTED ||
+		(s->state == RG_STARTING && m->code == RG_O_CONF_RESTART && rg_has(&rg->cluster, RG_F_ANSWERS)))
 		result_while_started(rg, s, m);
 	else if (s->state == RG_STARTING && m->code == RG_O_STARTED)
 		started(rg, s, m);

@@ -20,7 +20,7 @@
 	F(state), F(owner), F(last_owner), F(restarts), F(transition_us), F(flags), F(txn), F(want), F(target), F(moving), \
 		F(req_node), F(req_ticket), F(req_verb), F(armed), F(was_unmanaged), F(disk_since), F(gone), F(noted),     \
 		F(ran_complete), F(failures), F(paused), F(fence_at), F(fence_due), F(planned), F(round), F(keeps_node),   \
-		F(gains), F(hides_data), F(deferred), F(req_force)
+		F(gains), F(hides_data), F(deferred), F(restarting), F(req_force)
 #define SERVICE_SETS(F) F(tried), F(init_wait), F(late)
 
 /* ---- saving ---- */

@@ -12,7 +12,7 @@ static void repeat_unanswered(struct rg *rg, struct rg_svc *s)
 	struct rg_local *l = s->local;
 	const char *lack = rg_lack_at(s, rg->self);
 
-	l->done_txn = l->failed_txn = l->deferral_txn = l->looked = 0;
+	l->done_txn = l->failed_txn = l->deferral_txn = l->restarting_txn = l->looked = 0;
 	if (rg_ids_has(&s->init_wait, rg->self))
 		l->inited = false;
 	rg_text_set(rg, &l->lack_said, lack ? lack : "");

@@ -241,6 +241,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	s->gains = s->gains && state != RG_STARTING;
 	rg_set_hides_data(&rg->cluster, s, state != RG_STARTED || old == RG_STARTED ? s->hides_data : 0);
 	s->deferred = s->deferred && state == old && owner == old_owner;
+	s->restarting = s->restarting && state == old && owner == old_owner;
 	s->round = 0;
 	s->keeps_node = false;
 	count(rg, s, -1);

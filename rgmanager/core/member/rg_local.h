@@ -127,6 +127,8 @@ struct rg_local {
 	struct rg_inst *next; /* of the configuration in force, when that is another */
 	bool next_differs; /* rg_delta_exists() between `tree` and `next` */
 	uint64_t deferral_txn; /* of its report of rg_svc.deferred that is under way; 0: none is */
+	bool restarting; /* an update has interrupted it, and not all of it has started again */
+	uint64_t restarting_txn; /* of its report of that which is under way; 0: none is */
 	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */
 	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;

@@ -63,6 +63,7 @@ enum rg_outcome {
 	RG_O_RUN_REFUSED,
 	RG_O_REFUSED, /* a resource refuses the new definition; without a reason: not any more */
 	RG_O_DEFERRED, /* number: the new value of rg_svc.deferred */
+	RG_O_RESTARTING, /* number: the new value of rg_svc.restarting */
 	RG_NOUTCOMES
 };
 

@@ -44,7 +44,7 @@ static uint32_t tree_hash(struct rg_inst *tree)
 static enum shown implied(const struct rg_svc *s)
 {
 	if (s->state == RG_STARTED)
-		return s->flags & RG_FLAG_PARTIAL || s->deferred || rg_refusal(s) ? UNKNOWN : STARTED;
+		return s->flags & RG_FLAG_PARTIAL || s->deferred || s->restarting || rg_refusal(s) ? UNKNOWN : STARTED;
 	return rg_is_at_rest(s) ? STOPPED : UNKNOWN;
 }
 

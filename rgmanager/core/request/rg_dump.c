@@ -189,6 +189,11 @@ static void fill_state(const struct rg *rg, const struct rg_svc *s, Hawser__RgSe
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && s->local->fault.len))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
+	o->restarting = s->restarting;
+	if (s->restarting) {
+		o->state = RG_STARTING;
+		o->why = (char *)"its configuration changed, and resources restart";
+	}
 	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
 	if (s->state == RG_STOPPED && !*o->replica_of && rg_failed_everywhere(s) && rg_start_failure_at(s, s->last_owner))

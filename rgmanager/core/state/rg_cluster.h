@@ -152,6 +152,7 @@ struct rg_svc {
 	bool gains; /* an update adds a resource that it may not have started yet */
 	bool req_force; /* the request under way has --force */
 	bool deferred; /* its owner keeps a former definition until rg_frozen_user() is unfrozen */
+	bool restarting; /* an update restarts resources in place. It is shown as starting; nothing is decided by this */
 	uint32_t hides_data; /* the node where an update adds a mount over data in use; 0: none. Only an enable starts it again */
 	bool planned; /* nothing of it starts before all members have answered anew */
 	uint64_t round; /* of answers that it waits for; 0: none */

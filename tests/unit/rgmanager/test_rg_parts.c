@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Parts of a service that are switched off, services that are frozen, and what outlives neither. */
+/* Parts of a service that restart or are switched off, services that are frozen, and what outlives neither. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -326,6 +326,80 @@ static void test_without_others_all_is_stopped_once(void **state)
 	w_free(w);
 }
 
+#define WITH(version, resources) HEAD(version) "<service name='web'><ip address='10.0.0.1'/>" resources "</service>" TAIL
+#define SCRIPT(name, file, more) "<script name='" name "' file='" file "' " more "/>"
+
+/* The update has been validated, and its first stop or start runs. */
+static struct world *updating(const char *before, const char *after, uint32_t proto)
+{
+	struct world *w = w_new(before);
+
+	w->proto = proto;
+	w_boot_all(w, 3);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w->hold_children = true;
+	w_config(w, after);
+	while (w_svc(w, 1, WEB)->local->op.kind == RG_OP_VALIDATE)
+		w_end_child(w);
+	assert_int_equal(w_svc(w, 1, WEB)->local->op.kind, RG_OP_DELTA);
+	return w;
+}
+
+static void assert_shown(struct world *w, enum rg_state state)
+{
+	for (unsigned n = 1; n <= 3; n++)
+		assert_int_equal(w_told(w, n, WEB)->state, state);
+}
+
+static void a_service_is_not_shown_as_started_while_an_update_restarts_it(void **state)
+{
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
+		struct world *w = updating(WITH("1", SCRIPT("b", "/b", "")), WITH("2", SCRIPT("b", "/other", "")), proto);
+
+		assert_shown(w, RG_STARTING);
+		w_end_child(w);
+		assert_string_equal(w->child[0].op, "start");
+		w_process_dies(w, 3);
+		w->hold_children = false;
+		w->hold_nodes = 1u << 1;
+		w_fenced(w, 3, "fenced");
+		w_up(w, 3);
+		assert_shown(w, RG_STARTING);
+		w->hold_nodes = 0;
+		w_end_children(w);
+		assert_shown(w, RG_STARTED);
+		w_free(w);
+	}
+}
+
+static void a_failed_restart_leaves_no_service_shown_as_starting(void **state)
+{
+	struct world *w = updating(WITH("1", SCRIPT("b", "/b", "")), WITH("2", SCRIPT("b", "/other", "")), RG_PROTO_MAX);
+
+	w_fail(w, "1 start script:b");
+	w->hold_children = false;
+	w_end_children(w);
+	assert_shown(w, RG_STARTED);
+	w_free(w);
+}
+
+static void an_update_that_interrupts_nothing_leaves_the_service_started(void **state)
+{
+	static const char *const before = WITH("1", SCRIPT("b", "/b", "__independent_subtree='1'") SCRIPT("c", "/c", ""));
+	static const char *const after[] = {
+		WITH("2", SCRIPT("b", "/b", "__independent_subtree='1'")),
+		WITH("2", SCRIPT("b", "/b", "__independent_subtree='1'") SCRIPT("c", "/c", "") SCRIPT("d", "/d", "")),
+		WITH("2", SCRIPT("b", "/other", "__independent_subtree='1'") SCRIPT("c", "/c", "")),
+	};
+
+	for (unsigned i = 0; i < sizeof(after) / sizeof(after[0]); i++) {
+		struct world *w = updating(before, after[i], RG_PROTO_MAX);
+
+		assert_shown(w, RG_STARTED);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -344,6 +418,9 @@ int main(void)
 		cmocka_unit_test(a_first_stop_counts_a_frozen_service_as_a_user),
 		cmocka_unit_test(a_first_stop_spares_the_mount_point_of_a_frozen_service),
 		cmocka_unit_test(test_without_others_all_is_stopped_once),
+		cmocka_unit_test(a_service_is_not_shown_as_started_while_an_update_restarts_it),
+		cmocka_unit_test(a_failed_restart_leaves_no_service_shown_as_starting),
+		cmocka_unit_test(an_update_that_interrupts_nothing_leaves_the_service_started),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,23 +12,36 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "clu_path.h"
-
-#define FOLDER "%s/units"
+static bool is_listed(const char *unit, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, BOOT_FORMER "/%s", unit);
+	return !access(path, F_OK);
+}
 
 int boot_former_add(const struct boot_units *units)
 {
 	char path[PATH_MAX];
-	int r;
 
-	snprintf(path, sizeof(path), FOLDER, clu_path(CLU_PATH_RUN));
-	r = clu_path_mkdirs(path, 0);
-	for (const struct boot_unit *u = units->list; r == 0 && u < units->list + units->n; u++) {
-		snprintf(path, sizeof(path), FOLDER "/%s", clu_path(CLU_PATH_RUN), u->name);
-		if (!*u->guard && mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST)
-			r = -errno;
+	for (const struct boot_unit *u = units->list; u < units->list + units->n; u++) {
+		if (*u->guard || is_listed(u->name, path))
+			continue;
+		if ((mkdir(BOOT_FORMER, 0755) < 0 && errno != EEXIST) || (mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST))
+			return -errno;
 	}
-	return r;
+	return 0;
+}
+
+int boot_former_hold(struct boot_units *units)
+{
+	struct boot_units all;
+	char path[PATH_MAX];
+	int r = boot_units_read_all(&all);
+
+	for (const struct boot_unit *u = all.list; r == 0 && u < all.list + all.n; u++)
+		if (!*u->guard && !boot_units_has(units, u->name) && is_listed(u->name, path))
+			boot_units_add(units, u->name, "");
+	boot_units_free(&all);
+	return r ?: units->error;
 }
 
 /* By the links, since systemd sees the generator's masks until its next reload. */
@@ -50,12 +63,9 @@ static bool starts_at_boot(const struct boot_units *units, const char *unit)
 
 size_t boot_former_find(const struct boot_units *units, enum boot_state (*state_of)(const char *unit), char first[BOOT_NAME_MAX])
 {
-	char path[PATH_MAX];
+	DIR *dir = opendir(BOOT_FORMER);
 	size_t n = 0;
-	DIR *dir;
 
-	snprintf(path, sizeof(path), FOLDER, clu_path(CLU_PATH_RUN));
-	dir = opendir(path);
 	for (const struct dirent *e; dir && (e = readdir(dir));) {
 		enum boot_state state;
 

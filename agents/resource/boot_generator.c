@@ -4,8 +4,8 @@
  * of services (boot_units.h). They are then as good as disabled, so an agent or an operator can still start them.
  * Any other unit can pull a mount in, as by RequiresMountsFor=. So the mount units also get an assertion, which holds only while
  * the service's disk is mounted. The agents call mount(8), which does not ask systemd.
- * No unit's file or link changes: without the service, the next boot starts them again. Without hawser.target, it starts the
- * servers, but still does not mount the disks (boot_record.h).
+ * No unit's file or link changes: once cluster.conf lacks the service, the next boot starts them again (boot_former.h).
+ * Without hawser.target, it starts the servers, but still does not mount the disks (boot_record.h).
  */
 #include "config.h"
 
@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "boot_former.h"
 #include "boot_fsck.h"
 #include "boot_record.h"
 #include "boot_units.h"
@@ -110,7 +111,7 @@ static void hold(const struct boot_units *units, const char *unit)
 
 static void read_services(struct boot_units *ret)
 {
-	int r = boot_units_read(ret);
+	int r = boot_units_read(ret) ?: boot_former_hold(ret);
 
 	if (r < 0)
 		boot_units_free(ret);

@@ -36,7 +36,7 @@ static int list_units(void)
 
 	boot_units_free(&units);
 	if (r < 0)
-		fprintf(stderr, "hawser: the units that this boot held back cannot be listed (%s): check that /run has room\n",
+		fprintf(stderr, "hawser: the units that this boot held back cannot be listed (%s): check that /etc is writable\n",
 			strerror(-r));
 	return r < 0;
 }

@@ -141,7 +141,7 @@ bool boot_units_guard(const struct boot_units *units, const char *name)
 	return false;
 }
 
-static void add(struct boot_units *units, const char name[BOOT_NAME_MAX], const char *guard)
+void boot_units_add(struct boot_units *units, const char name[BOOT_NAME_MAX], const char *guard)
 {
 	struct boot_unit *more = reallocarray(units->list, units->n + 1, sizeof(*more));
 
@@ -175,13 +175,13 @@ static void take_need(const void *ctx, const struct clu_need *need)
 
 	if (need->question != CLU_Q_BOOT_UNIT || !boot_unit_name(need->arguments, name))
 		return;
-	add(v->units, name, "");
+	boot_units_add(v->units, name, "");
 	suffix = strrchr(name, '.') + 1;
 	for (unsigned i = 0, n = strcmp(suffix, "service") ? 0 : sizeof(triggers) / sizeof(triggers[0]); i < n; i++) {
 		memcpy(suffix, triggers[i], strlen(triggers[i]) + 1);
 		snprintf(target, sizeof(target), "%ss.target", triggers[i]);
 		if (boot_has_link(target, "wants", name, false))
-			add(v->units, name, "");
+			boot_units_add(v->units, name, "");
 	}
 }
 
@@ -194,9 +194,9 @@ static bool add_mount(struct boot_units *units, const char *folder, const char *
 
 	if (!boot_mount_unit(folder, ".mount", name) || is_one_of(name, vital))
 		return false;
-	add(units, name, guard);
+	boot_units_add(units, name, guard);
 	if (boot_mount_unit(folder, ".automount", name))
-		add(units, name, guard);
+		boot_units_add(units, name, guard);
 	return true;
 }
 
@@ -330,10 +330,10 @@ static unsigned possible_nodes(const struct clu_conf *conf, struct clu_conf_node
 	return named ? named : all;
 }
 
-static void add_services(struct boot_units *units, const struct rg_rm *rm)
+static void add_services(struct boot_units *units, const struct rg_rm *rm, bool all)
 {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
-	unsigned n = possible_nodes(rm->conf, nodes);
+	unsigned n = all ? 0 : possible_nodes(rm->conf, nodes);
 
 	for (unsigned i = 0; i < rm->n_policies; i++) {
 		bool may_run = true;
@@ -351,7 +351,7 @@ bool boot_holds_units(void)
 }
 
 /* ccsd and rgmanager report the faults of the file. */
-int boot_units_read(struct boot_units *ret)
+static int read_units(struct boot_units *ret, bool all)
 {
 	struct clu_buf faults = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
@@ -364,12 +364,22 @@ int boot_units_read(struct boot_units *ret)
 		ret->error = rg_rm_read(conf, &rm, &faults);
 	}
 	if (!ret->error && !rm->disabled)
-		add_services(ret, rm);
+		add_services(ret, rm, all);
 	ret->n_configured = ret->n_disks;
 	rg_rm_free(rm);
 	clu_conf_unref(conf);
 	clu_buf_free(&faults);
 	return ret->error;
+}
+
+int boot_units_read(struct boot_units *ret)
+{
+	return read_units(ret, false);
+}
+
+int boot_units_read_all(struct boot_units *ret)
+{
+	return read_units(ret, true);
 }
 
 void boot_units_free(struct boot_units *units)

@@ -40,7 +40,9 @@ extern const char *const boot_targets[]; /* that every boot reaches; ends with N
 
 bool boot_holds_units(void); /* Hawser was enabled at the generator's last run */
 int boot_units_read(struct boot_units *ret); /* from cluster.conf. 0 or a negative errno; the caller frees them anyway */
+int boot_units_read_all(struct boot_units *ret); /* also those of services that this node may not run */
 void boot_units_free(struct boot_units *units);
+void boot_units_add(struct boot_units *units, const char name[BOOT_NAME_MAX], const char *guard);
 /* Adds the mounts of a disk that was found earlier: any on its folder, and any of its source. */
 void boot_units_add_disk(struct boot_units *units, const struct boot_disk *disk);
 bool boot_units_has(const struct boot_units *units, const char *name);

@@ -85,7 +85,7 @@ generatordir = $(systemdsystemunitdir)-generators
 generator_PROGRAMS = hawser-generator
 endif
 hawser_generator_SOURCES = agents/resource/boot_generator.c agents/resource/boot_units.c agents/resource/boot_record.c \
-	agents/resource/boot_fsck.h agents/resource/boot_fsck.c
+	agents/resource/boot_former.c agents/resource/boot_fsck.h agents/resource/boot_fsck.c
 hawser_generator_LDADD = librgcore.la libclubase.la
 hawserlibexec_PROGRAMS += hawser-stop-server
 hawser_stop_server_SOURCES = agents/resource/stop_server_main.c agents/resource/boot_units.c agents/resource/preflight_path.c

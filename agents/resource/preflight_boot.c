@@ -191,14 +191,17 @@ enum clu_answer preflight_boot_guest(const char *name, char detail[CLU_PREFLIGHT
 static enum boot_state state_of(const char *unit)
 {
 	char path[PATH_MAX];
-	const char *argv[] = { path, "show", "-pLoadState,ActiveState", "--", unit, NULL };
+	const char *argv[] = { path, "show", "-pLoadState,ActiveState,Job", "--", unit, NULL };
 	struct clu_buf out = CLU_BUF_INIT;
 	enum boot_state state = BOOT_UNKNOWN;
 
 	if (preflight_program("systemctl", path) == CLU_A_PRESENT && clu_capture(argv, DEADLINE_S, &out, NULL) == 0 && out.len) {
 		bool is_down = strstr(out.data, "ActiveState=inactive") || strstr(out.data, "ActiveState=failed");
 
-		state = is_down && strstr(out.data, "LoadState=loaded") ? BOOT_DOWN : BOOT_SETTLED;
+		if (!is_down || !strstr(out.data, "LoadState=loaded"))
+			state = BOOT_SETTLED;
+		else if (strstr(out.data, "Job=\n")) /* or a boot is about to start it */
+			state = BOOT_DOWN;
 	}
 	clu_buf_free(&out);
 	return state;

@@ -99,8 +99,9 @@ static void explain_former(const struct clu_preflight_result *r, struct clu_buf 
 		clu_buf_str(remedy, "if no other machine uses it, delete its lines in /etc/hawser-disks, run systemctl "
 				    "daemon-reload, and mount it; otherwise take it out of /etc/fstab, or remove its mount unit");
 	} else {
-		clu_buf_printf(why, "%s no longer belongs to a service of this node; it does not run, and the next boot starts it",
-			blank ? name : "an enabled unit in /run/hawser/units");
+		clu_buf_printf(why, "%s no longer belongs to a service of this node, and does not run; "
+				    "a boot starts it once no service of the cluster has it",
+			blank ? name : "an enabled unit in /etc/hawser-units");
 		clu_buf_printf(remedy, "systemctl %s %s; or, if it is this node's own server with its own data, systemctl start %s",
 			strchr(name, '@') ? "mask" : "disable", name, name);
 	}

@@ -10,6 +10,8 @@ from hawserlab.lab_state import read_file
 from test_probes import DISK, IP, SLEEPER, UNITS, booted_pair, is_active, problems, put  # noqa: F401
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+FORBID_N2 = ("ccs_tool set failoverdomain:routers restricted=1; "
+             "ccs_tool remove failoverdomain:routers failoverdomainnode:n2")
 
 
 def test_nothing_of_a_service_starts_at_boot(cluster):
@@ -131,6 +133,26 @@ def test_the_units_of_a_removed_service_are_reported_when_it_has_stopped(cluster
     assert unit_advice(n1) == {"n1": ["systemctl disable shop.timer", "systemctl start shop.timer"]}
 
 
+def test_a_node_that_left_the_domain_does_not_boot_with_the_unit(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in (n1, n2):
+        for name in ("shop", "mail"):
+            node.write(UNITS + name + ".service", SLEEPER)
+        sh(node, "systemctl enable shop mail")
+    assert put(n1, '<systemd name="shop" unit="shop"/>').code == 0
+    cluster.wait_service("service:s", owner="n1")
+    sh(n1, FORBID_N2)
+    assert put(n1, '<systemd name="shop" unit="shop"/><systemd name="mail" unit="mail"/>').code == 0
+    reboot(n2)
+    # The service has never had mail on n2, so that one is the node's own.
+    assert is_active(n1, "shop") and not is_active(n2, "shop") and is_active(n2, "mail")
+    wait_for(lambda: "n2" in unit_advice(n1), "the warning after the boot", timeout=60)
+    sh(n2, unit_advice(n1)["n2"][1])
+    assert not unit_advice(n1)
+    reboot(n2)
+    assert is_active(n2, "shop")
+
+
 def remove_package(node):
     node.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
     return node.run("sh", "/var/prerm", "remove")
@@ -167,10 +189,7 @@ def test_a_machine_that_has_left_mounts_no_disk(cluster, standby, kind):
     assert is_mounted(standby, "/var/my-data") and remove_package(standby).code == 0
 
 
-@pytest.mark.parametrize("change", [
-    "ccs_tool delservice s",
-    "ccs_tool set failoverdomain:routers restricted=1; ccs_tool remove failoverdomain:routers failoverdomainnode:n2"],
-    ids=["removed", "forbidden"])
+@pytest.mark.parametrize("change", ["ccs_tool delservice s", FORBID_N2], ids=["removed", "forbidden"])
 def test_the_disk_of_a_former_service_is_mounted_only_at_the_operators_word(cluster, standby, change):
     n1 = cluster.lab.nodes[0]
     warning = "the disk for /var/my-data no longer belongs to a service"

@@ -251,6 +251,15 @@ static enum clu_answer idle_unit(const char *written)
 	return CLU_A_ACTIVE;
 }
 
+/* An upgrade of its package starts an enabled unit, although no boot does. */
+static enum clu_answer rival_unit(const char *written)
+{
+	enum clu_answer answer = idle_unit(written);
+
+	snprintf(detail, sizeof(detail), "%s", answer == CLU_A_ACTIVE ? written : "");
+	return answer == CLU_A_ACTIVE ? CLU_A_AT_BOOT : answer;
+}
+
 /* As at the end of maintenance mode, only a check that succeeds counts as active. */
 static enum clu_answer idle_by_agent(void)
 {
@@ -310,6 +319,8 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return preflight_reachable(arguments[0]);
 	case CLU_Q_BOOT_UNIT:
 		return preflight_boot_unit(arguments[0], detail);
+	case CLU_Q_RIVAL_UNIT:
+		return rival_unit(arguments[0]);
 	case CLU_Q_BOOT_GUEST:
 		return preflight_boot_guest(arguments[0], detail);
 	case CLU_Q_BOOT_MOUNT:

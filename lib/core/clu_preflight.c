@@ -36,6 +36,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_DAEMON] = "daemon",
 		[CLU_Q_IDLE_UNIT] = "unit",
 		[CLU_Q_BOOT_UNIT] = "unit",
+		[CLU_Q_RIVAL_UNIT] = "unit",
 		[CLU_Q_FORMER_UNITS] = "unit",
 		[CLU_Q_FORMER_DISKS] = "disk",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
@@ -74,6 +75,11 @@ static const char *remedy_of_missing(enum clu_question question)
 /* The detail is the unit that a boot target wants. A line of /etc/fstab has none. */
 static void explain_boot(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
 {
+	if (r->question == CLU_Q_RIVAL_UNIT) {
+		clu_buf_printf(why, "%s runs the server of %s outside of the cluster's control", r->subject, r->resource);
+		clu_buf_printf(remedy, "systemctl disable --now %s", r->detail);
+		return;
+	}
 	clu_buf_printf(why, "%s is %s at each boot", r->subject, r->question == CLU_Q_BOOT_MOUNT ? "mounted" : "started");
 	if (r->question == CLU_Q_BOOT_GUEST) {
 		clu_buf_printf(remedy, "virsh autostart --disable %s", r->detail);

@@ -38,6 +38,7 @@ enum clu_question {
 	CLU_Q_FORMER_DISKS = 'K', /* the same: the node's own configuration has no disk of a former service */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
+	CLU_Q_RIVAL_UNIT = 'N', /* a unit that runs the same server, and that no agent starts: it is not active */
 	CLU_Q_BOOT_GUEST = 'G', /* its name in libvirt */
 	CLU_Q_BOOT_MOUNT = 'F', /* a device */
 	/* These get CLU_A_ACTIVE if the resource is active on this node. */

@@ -331,6 +331,7 @@ static void need_program(struct clu_needs *of, const char *path)
 			continue;
 		for (const char *units = s->units; next_word(&units, unit);)
 			ask(of, not_at_boot, "%s", unit);
+		ask(of, (struct clu_need){ .question = CLU_Q_RIVAL_UNIT }, "%s", program);
 		ask(of, free_ports, "%s\t%c\t" CLU_PREFLIGHT_NONE "\t%s", s->name, CLU_PORT_AS_WRITTEN, s->files);
 	}
 }

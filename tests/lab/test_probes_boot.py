@@ -70,6 +70,10 @@ def test_a_package_does_not_serve_beside_its_program_under_anything(cluster, fil
                'cmdline_options="-db  -f /etc/haproxy/%s"/>' % file)
     assert done.code == 0, done
     cluster.wait_service("service:s", owner="n1")
+    sh(n1, "systemctl enable --now haproxy")
+    assert ("on n1: systemctl disable --now haproxy" in problems(n2)) == is_same
+    sh(n1, "systemctl disable --now haproxy")
+    assert "haproxy" not in problems(n2)
     sh(n2, "systemctl enable --now haproxy")
     assert ("another program listens on port 8080: haproxy" in problems(n1)) == is_same
     reboot(n2)

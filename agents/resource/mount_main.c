@@ -9,7 +9,7 @@
  *   inside   prints the mount points below DIR that are no resource's, deepest first
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
  *   copies-term, copies-kill
- *            unmounts the device in other mount namespaces, and signals the processes that prevent it; prints what it has done
+ *            unmounts the device wherever no resource has it, and signals the processes that prevent it; prints what it has done
  *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
  *
  * hawser-mounts option TYPE OPTION: 1 if the kernel's driver of TYPE rejects the name or the value of OPTION, else 0.
@@ -401,14 +401,35 @@ static void evict_copy(void *ctx, const struct mount_entry *e, pid_t pid)
 			strerror(-error));
 }
 
-/* A mount of the device in this namespace is not the resource's. Its copies stay, and an unmount could propagate to it. */
+static int evict_second_mount(const struct resource *r, const struct mount_entry *e, int sig)
+{
+	pid_t user;
+
+	/* An unmount by this name would hit the mount on top. */
+	if (e != mount_table_top(&r->table, e->dir) || is_cluster_type(e->type))
+		return 0;
+	user = mount_signal_users_of(e, sig);
+	if (user < 0)
+		return refuse("the users of %s cannot be listed: %s", e->dir, strerror(-user));
+	if (user)
+		printf("process %s uses the second mount on %s, and is signalled\n", mount_process_text(user), e->dir);
+	else if (umount2(e->dir, UMOUNT_NOFOLLOW) == 0)
+		printf("the second mount on %s is unmounted\n", e->dir);
+	else
+		printf("the second mount on %s cannot be unmounted: %m\n", e->dir);
+	return 0;
+}
+
+/* This namespace comes first, since its unmounts propagate. While another resource has the device, all its mounts stay. */
 static int evict_copies(const struct resource *r, int sig)
 {
 	int error;
 
-	for (size_t i = 0; i < r->table.n; i++)
+	if (mounted_by_other_resource(r))
+		return 0;
+	for (size_t i = r->table.n; i-- > 0;)
 		if (on_device(r, &r->table.entries[i]))
-			return 0;
+			return evict_second_mount(r, &r->table.entries[i], sig);
 	error = mount_each_foreign(evict_copy, &(struct eviction){ r, sig });
 	return error < 0 ? refuse("the mount tables of other processes cannot be read: %s", strerror(-error)) : 0;
 }

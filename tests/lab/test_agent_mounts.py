@@ -179,6 +179,21 @@ def test_force_unmount_reaches_copies_in_other_mount_namespaces(node, disks):
     a.do("stop", 1, "in the mount namespace of process", **QUICK)
 
 
+def test_force_unmount_reaches_a_second_mount_by_hand(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
+    a.do("start")
+    sh(node, "mkdir -p /run/backup /run/look")
+    sh(node, "mount --bind -o ro {0} /run/backup; mount --bind {0} /run/look".format(at_a))
+    sh(node, "ln -s /bin/sleep /run/reader; cd /run/backup; setsid -f /run/reader 1000 >/dev/null 2>&1")
+    wait_for(lambda: node.pids_of("reader"), "the backup")
+    a.do("stop", says="the second mount on /run/look is unmounted")
+    assert not node.pids_of("reader") and not is_mounted(node, "/run/backup")
+    # A device that the cluster has not mounted is left alone.
+    sh(node, "mount '/run/disk 1' /run/look")
+    a.do("stop", 1, "is mounted on /run/look", **QUICK)
+    sh(node, "umount /run/look")
+
+
 def test_two_resources_share_a_device_only_if_rgmanager_says_so(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a")
     twin = Resource(node, "fs", "twin", dict(device="/run/disk 1", mountpoint="/run/twin"))

@@ -31,6 +31,7 @@ libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_tab
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)
 libclubase_la_SOURCES += lib/base/clu_capture.h lib/base/clu_capture.c lib/base/clu_clock.h lib/core/clu_hash.h lib/core/clu_advice.h lib/core/clu_release.h
 libclubase_la_SOURCES += lib/core/clu_heartbeat.h lib/base/mount_table.h lib/base/mount_table.c
+libclubase_la_SOURCES += lib/base/clu_room.h lib/base/clu_room.c
 libclubase_la_SOURCES += lib/base/clu_metadata.h lib/base/clu_metadata.c lib/base/clu_finding.h lib/base/clu_finding.c
 libclubase_la_SOURCES += lib/base/clu_spawn.h lib/base/clu_usage.h lib/base/clu_usage.c
 

@@ -138,6 +138,10 @@ static const char *harm_of(const Hawser__RgFinding *f)
 		return "covers";
 	case CLU_A_READ:
 		return "would-cover";
+	case CLU_A_FULL:
+		return "disk-full";
+	case CLU_A_OTHER_MOUNT:
+		return "cannot-stop";
 	case CLU_A_FORMER_UNIT:
 		return "former-unit";
 	case CLU_A_FORMER_DISK:

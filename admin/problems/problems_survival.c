@@ -131,6 +131,10 @@ static void findings(struct problems *p)
 		if (is_set(item, "at_boot"))
 			f = problem_add(p, PROBLEM_FAULT, "starts-at-boot", about, "%s starts a part of %s by itself",
 				node, service);
+		else if (text_is(item, "harm", "disk-full"))
+			f = problem_add(p, PROBLEM_FAULT, "disk-full", about, "A disk of %s is full", service);
+		else if (text_is(item, "harm", "cannot-stop"))
+			f = problem_add(p, PROBLEM_WARNING, "cannot-stop", about, "%s could not stop %s", node, service);
 		else if (text_is(item, "harm", "unreachable"))
 			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client can reach %s on %s", service, node);
 		else if (text_is(item, "harm", "covers"))

@@ -74,6 +74,7 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/preflight_listing.h agents/resource/preflight_listing.c \
 	agents/resource/preflight_volumes.h agents/resource/preflight_volumes.c \
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \
+	agents/resource/preflight_mounted.h agents/resource/preflight_mounted.c \
 	agents/resource/preflight_restarts.h agents/resource/preflight_restarts.c \
 	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c \
 	agents/resource/boot_record.h agents/resource/boot_record.c agents/resource/boot_former.h agents/resource/boot_former.c

@@ -25,6 +25,7 @@
 #include "preflight_boot.h"
 #include "preflight_devices.h"
 #include "preflight_listing.h"
+#include "preflight_mounted.h"
 #include "preflight_path.h"
 #include "preflight_ports.h"
 #include "preflight_readers.h"
@@ -317,6 +318,10 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return preflight_ports(arguments, digest, detail);
 	case CLU_Q_REACHABLE:
 		return preflight_reachable(arguments[0]);
+	case CLU_Q_ROOM:
+		return preflight_room(arguments[0]);
+	case CLU_Q_SOLE_MOUNT:
+		return preflight_sole_mount(arguments[0], detail);
 	case CLU_Q_BOOT_UNIT:
 		return preflight_boot_unit(arguments[0], detail);
 	case CLU_Q_RIVAL_UNIT:

@@ -101,6 +101,11 @@ int preflight_add_mountpoint(const char *path)
 	return found ? 0 : -ENOMEM;
 }
 
+bool preflight_is_mountpoint(const char *path)
+{
+	return tfind(path, &mountpoints, compare);
+}
+
 int preflight_resolve_mountpoint(const char *path)
 {
 	char copy[PATH_MAX], folder[PATH_MAX], whole[2 * PATH_MAX];

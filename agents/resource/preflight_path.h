@@ -13,6 +13,7 @@
 /* All of them first, as they are written; then each once more, to follow the links that lead to it. 0 or -ENOMEM. */
 int preflight_add_mountpoint(const char *path);
 int preflight_resolve_mountpoint(const char *path);
+bool preflight_is_mountpoint(const char *path);
 /*
  * Until the next call, this mount point may be entered under both of its names; NULL: none. If it is mounted, each path that
  * leads into it ends there, and counts as present.

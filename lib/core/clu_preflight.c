@@ -40,6 +40,8 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_FORMER_UNITS] = "unit",
 		[CLU_Q_FORMER_DISKS] = "disk",
 		[CLU_Q_BOOT_MOUNT] = "file system on",
+		[CLU_Q_ROOM] = "disk on",
+		[CLU_Q_SOLE_MOUNT] = "disk on",
 		[CLU_Q_PORTS] = "configuration",
 		[CLU_Q_REACHABLE] = "server",
 		[CLU_Q_IDLE_DEVICE] = "file system on",
@@ -162,6 +164,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 			"stop, unmount or remove it by hand, and keep it from starting by itself" },
 		{ CLU_A_LOOPBACK, "starts before its address, and listens only on localhost",
 			"in cluster.conf, move the address out of the server, and put it before it" },
+		{ CLU_A_FULL, "is full, so a server may not start again", "remove files, or grow the file system" },
 		{ CLU_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 
@@ -183,6 +186,12 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 			r->answer == CLU_A_READ ? "holds files" : "covers files", r->detail, strchr(r->detail, ',') ? "" : "s");
 		clu_buf_str(remedy, r->answer == CLU_A_READ ? CLU_PREFLIGHT_FORCE
 							    : "move the disk's service away with clusvcadm -r; then " CLU_PREFLIGHT_UNHIDE);
+		return true;
+	}
+	if (r->answer == CLU_A_OTHER_MOUNT) {
+		clu_buf_printf(why, "%s: a stop would fail, since %s has a mount outside of the cluster's control%s%s", r->resource,
+			r->subject, *r->detail ? ": " : "", r->detail);
+		clu_buf_str(remedy, "unmount that, or set force_unmount=\"1\"");
 		return true;
 	}
 	if (r->answer == CLU_A_UNGUARDED) {

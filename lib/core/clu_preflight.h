@@ -36,6 +36,9 @@ enum clu_question {
 	CLU_Q_REACHABLE = 'l', /* the cgroup or unit of a server: if it runs here, it listens on more than localhost */
 	CLU_Q_FORMER_UNITS = 'H', /* the version of cluster.conf, 0 for none: no enabled unit of a former service is down */
 	CLU_Q_FORMER_DISKS = 'K', /* the same: the node's own configuration has no disk of a former service */
+	/* These are for the mount point of a service that runs on this node. */
+	CLU_Q_ROOM = 'z', /* its disk is not full */
+	CLU_Q_SOLE_MOUNT = 'M', /* only services have mounted that disk, or something inside it */
 	/* These get CLU_A_AT_BOOT if the node starts the resource by itself. */
 	CLU_Q_BOOT_UNIT = 'B',
 	CLU_Q_RIVAL_UNIT = 'N', /* a unit that runs the same server, and that no agent starts: it is not active */
@@ -95,6 +98,8 @@ enum clu_answer {
 	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */
 	CLU_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
 	CLU_A_LOOPBACK = 'l',
+	CLU_A_FULL = 'F',
+	CLU_A_OTHER_MOUNT = 'M', /* the detail is its mount point, if that fits */
 	CLU_A_AT_BOOT = 'b',
 	CLU_A_FORMER_UNIT = 'H', /* the detail is the number of further ones, then a blank and the unit if that fits */
 	CLU_A_FORMER_DISK = 'K', /* the same, with the mount point */

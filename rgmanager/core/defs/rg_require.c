@@ -240,6 +240,42 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	rg_plan_free(&order);
 }
 
+static bool spares_other_mounts(const struct rg_inst *i)
+{
+	return !rg_is_ocf_element(i) && !strcmp(i->type->name, "fs") &&
+	       clu_res_truth(rg_inst_value(i, "force_unmount") ?: "") != 1;
+}
+
+/*
+ * Images are meant to fill their disk. A full disk keeps a database from starting; of other servers that is not known.
+ * A script, a unit, an NFS server or another service may make mounts, and remove them at its stop.
+ */
+void rg_require_running(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec,
+	bool is_needed)
+{
+	bool has_images = false, may_have_database = false, may_mount = is_needed;
+	struct walk w = { .all = r, .svc = p->name };
+
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
+		has_images |= i->type->kind == CLU_RES_GUEST || i->type->traits & (CLU_RES_IMPORTED | CLU_RES_LOGICAL_UNIT);
+		may_have_database |= i->type->data || may_do_anything(i, libexec);
+		may_mount |= i->type->kind == CLU_RES_EXPORT || may_do_anything(i, libexec);
+	}
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
+		const char *attr = i->type->attrs[CLU_RES_MOUNTPOINT], *folder = attr ? rg_inst_value(i, attr) : NULL;
+		struct rg_requirement *q;
+
+		w.inst = i;
+		if (!folder || strpbrk(folder, "\t\n") || !rg_inst_value(i, "device"))
+			continue;
+		q = has_images ? NULL : add(&w, CLU_Q_ROOM, folder);
+		if (q)
+			q->uncertain = !may_have_database;
+		if (!may_mount && spares_other_mounts(i))
+			add(&w, CLU_Q_SOLE_MOUNT, folder);
+	}
+}
+
 /* A node that is not attached to the shared disk may have its own /dev/sdb, vg0/data or LABEL=data. 36 begins a WWID. */
 static bool is_local_name(const char *device)
 {

@@ -12,6 +12,9 @@ void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, st
 void rg_require_routers(struct rg_requirements *r, const struct rg_rm *rm, const struct rg_policy *p, struct rg_inst *root);
 /* Then for each service that the node may run. */
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
+/* Then if it runs here. is_needed: another service must stop before it. */
+void rg_require_running(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec,
+	bool is_needed);
 /* And for every service. may_run: on this node. came_first: a router that has one of its addresses gives way. */
 void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run, bool came_first);
 /* Appends the packages' units that run the same server as the resource, each with a slash behind it. */

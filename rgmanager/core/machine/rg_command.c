@@ -198,8 +198,8 @@ static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target
 	if (!o || o == rg_obstacle_at(s, target, RG_START_HAS_FAILED) ||
 		(force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
 		return RG_ESUCCESS;
-	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, target), o->why,
-		o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");
+	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, o->kind == RG_TIED ? s->owner : target),
+		o->why, o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");
 	*why = text;
 	return RG_EDOMAIN;
 }
@@ -286,6 +286,14 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		rg_route_leave(s, target);
 }
 
+/* A restart may be what frees a full disk. */
+static const struct rg_obstacle *restart_obstacle(const struct rg_svc *s)
+{
+	const struct rg_obstacle *tie = rg_obstacle_at(s, s->owner, RG_TIED);
+
+	return tie && tie->outlasts_stop ? tie : rg_active_elsewhere(s, s->owner);
+}
+
 static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	const char *why = "";
@@ -302,8 +310,8 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 			"it is not started");
 	} else if (code != RG_ESUCCESS) {
 		done(rg, from, m, code, s->owner, why);
-	} else if (rg_active_elsewhere(s, s->owner)) {
-		done(rg, from, m, RG_EAGAIN, s->owner, rg_active_elsewhere(s, s->owner)->why);
+	} else if (restart_obstacle(s)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, restart_obstacle(s)->why);
 	} else {
 		hold(rg, s, from, m);
 		rg_svc_stop(rg, s, RG_W_RESTART, "restarted by an operator");

@@ -20,10 +20,12 @@ static const struct rg_obstacle *own_move_obstacle(const struct rg_svc *s, uint3
 	enum rg_ability own = tracked_ability(s, s->owner);
 
 	/* A router without its link counts as down. */
-	for (enum rg_obstacle_kind kind = RG_DATA_IN_USE; !o && kind < RG_NOBSTACLES; kind++)
-		if (kind == RG_TRACKED ? tracked_ability(s, nodeid) > own
-				       : (kind != RG_CANNOT_START && kind != RG_FILES_COVERED) || own != RG_UNABLE)
-			o = rg_obstacle_at(s, nodeid, kind);
+	for (enum rg_obstacle_kind kind = RG_DATA_IN_USE; !o && kind < RG_NOBSTACLES; kind++) {
+		bool yields = kind == RG_CANNOT_START || kind == RG_FILES_COVERED || kind == RG_TIED;
+
+		if (kind == RG_TRACKED ? tracked_ability(s, nodeid) > own : !yields || own != RG_UNABLE)
+			o = rg_obstacle_at(s, kind == RG_TIED ? s->owner : nodeid, kind);
+	}
 	return o;
 }
 

@@ -105,6 +105,8 @@ static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struc
 	*ret = (struct rg_obstacle){ .kind = q->answer == CLU_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
 	ret->kind = q->answer == CLU_A_SHARED ? RG_SHARED_ADDRESS : ret->kind;
 	ret->kind = q->answer == CLU_A_READ ? RG_COVERS_FILES : ret->kind;
+	if (q->answer == CLU_A_FULL || q->answer == CLU_A_OTHER_MOUNT)
+		*ret = (struct rg_obstacle){ .kind = RG_TIED, .outlasts_stop = q->answer == CLU_A_OTHER_MOUNT };
 	if (q->answer == CLU_A_IN_USE && clu_preflight_restarting_unit(q->detail))
 		clu_buf_printf(&why, " (systemd restarts %s)", clu_preflight_restarting_unit(q->detail));
 	else if (q->answer == CLU_A_IN_USE && *q->detail)

@@ -179,6 +179,8 @@ static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
 {
 	if (q->answer == CLU_A_AT_BOOT)
 		return rg_has(&rg->cluster, RG_F_ANSWERS);
+	if (q->answer == CLU_A_FULL || q->answer == CLU_A_OTHER_MOUNT)
+		return runs_here(rg, q);
 	if (q->answer == CLU_A_ACTIVE && !is_stray(rg, q) && !blocks_start(rg, q))
 		return false;
 	/* A service that runs here says itself that its update waits. */
@@ -395,11 +397,13 @@ static void begin(struct rg *rg)
 		rg_require_key(&p->run, key);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
-		unsigned first = p->run.n;
+		unsigned first = p->run.n, at = 0;
 
 		if (s->policy && (!p->active_only || rg_gains_mountpoint(s->local)) && newest_tree(s) &&
 			rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
+		if (s->policy && s->local->tree && !p->active_only && s->state == RG_STARTED && s->owner == rg->self)
+			rg_require_running(&p->run, s->policy, s->local->tree, rg->opt.libexec, rg_next_to_stop_first(c, s, &at));
 		if (s->policy)
 			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self), had_addresses_first(rg, s));
 		if (p->probes && rg_may_inherit(c, s, rg->self))

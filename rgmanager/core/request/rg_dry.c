@@ -159,7 +159,10 @@ static bool stays_on_drained(const struct rg *rg, const struct rg *c, struct clu
 		bool drains = rg_is_drained(&c->cluster, s->owner) && !rg_is_drained(&rg->cluster, s->owner);
 		uint32_t node = drains ? rg_only_failing_node(&c->cluster, s) : 0;
 
-		if (node) {
+		if (node && rg_move_obstacle(&c->cluster, s, node)->kind == RG_TIED) {
+			clu_buf_printf(ret, "%s would stay on %s: %s", s->name, rg_node_name(rg, s->owner),
+				rg_move_obstacle(&c->cluster, s, node)->why);
+		} else if (node) {
 			clu_buf_printf(ret, "%s would fail to start on %s: %s; so it stays on %s", s->name, rg_node_name(rg, node),
 				rg_move_obstacle(&c->cluster, s, node)->why, rg_node_name(rg, s->owner));
 		} else if (drains && rg_is_pinned(&c->cluster, s)) {

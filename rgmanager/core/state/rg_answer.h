@@ -19,6 +19,7 @@ enum rg_obstacle_kind {
 	RG_CANNOT_START,
 	RG_SHARED_ADDRESS, /* a router and another service have one address; it bars the later of the two on all nodes */
 	RG_COVERS_FILES, /* a mount would hide files that other services read */
+	RG_TIED, /* only of the owner: its stop would fail, or the next start on any node */
 	RG_TRACKED, /* by the programs and links that the service tracks */
 	RG_FILES_COVERED, /* the reverse of RG_COVERS_FILES; see rg_readers.c */
 	RG_START_HAS_FAILED,
@@ -34,7 +35,7 @@ struct rg_obstacle {
 	enum rg_ability ability;
 	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
 	uint32_t resource; /* RG_ACTIVE_THERE: the hash of its identity; 0: it has none. RG_FILES_COVERED: of the mount points */
-	bool outlasts_stop; /* RG_ACTIVE_THERE: a stop of the service on that node would leave it active */
+	bool outlasts_stop; /* RG_ACTIVE_THERE, RG_TIED: a stop of the service on that node would leave it active */
 	char why[RG_WHY_MAX];
 	char services[CLU_PREFLIGHT_DETAIL_MAX]; /* RG_COVERS_FILES: the readers; RG_FILES_COVERED: the one with the disk */
 };

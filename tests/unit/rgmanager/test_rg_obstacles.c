@@ -302,6 +302,27 @@ static void a_working_service_is_not_stopped_for_a_node_that_would_fail(void **s
 	w_free(w);
 }
 
+static void a_full_disk_keeps_a_service_in_place_until_its_node_fails(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'><fs name='f' mountpoint='/srv' "
+						    "device='/dev/sdb'/><script name='s' file='/s'/></service>" TAIL,
+		NULL);
+
+	w_time(w, 60000);
+	answer(w, 1, "z");
+	answer_all(w, NULL);
+	assert_null(strstr(w->preflight[2].input, "z\t/srv"));
+	assert_non_null(strstr(outlook(w, 3)->findings[0]->why, "the disk on /srv is full"));
+	w_log_reset(w);
+	assert_int_equal(move(w, "relocate", DB, 2), RG_ERELO);
+	assert_int_equal(move(w, "relocate", DB, 0), RG_ERELO);
+	assert_false(w_logged(w, " stop "));
+	w_crash(w, 1);
+	w_fenced(w, 1, "fenced");
+	w_expect(w, DB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_failed_start_counts_until_one_succeeds_there(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
@@ -624,6 +645,7 @@ int main(void)
 		cmocka_unit_test(a_failover_waits_for_a_disk_that_is_mounted_in_the_wrong_place),
 		cmocka_unit_test(a_member_outside_of_the_domain_is_told_which_names_may_be_its_own),
 		cmocka_unit_test(a_working_service_is_not_stopped_for_a_node_that_would_fail),
+		cmocka_unit_test(a_full_disk_keeps_a_service_in_place_until_its_node_fails),
 		cmocka_unit_test(a_failed_start_counts_until_one_succeeds_there),
 		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),
 		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),

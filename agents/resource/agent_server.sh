@@ -9,13 +9,17 @@
 # The agent sets
 #   programs       the names that the server's processes have in /proc/PID/comm
 #   stop_signals   two signals for the main process: the orderly one, and the one for when the time is up
-# and defines
+# It may set
+#   reopen         a function that makes the server reopen its logs
+#   stands_in      in `launch`: the server takes the place of the one that its package's unit runs
+# It defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
 # If its type has several names, it lists them in $type_names, and defines has_our_data PID.
 # It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
 
+reopen='' stands_in=''
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
 
 # A server that was started under another name of its type is the resource, and keeps its folder until its stop.
@@ -302,7 +306,17 @@ start()
 		[ $((rounds += 1)) -lt 40 ] && sleep 0.03 || sleep 0.2
 	done
 	rm -f "$run/starting"
+	[ -z "$stands_in" ] || bar_package_unit
+	[ -z "$reopen" ] || open_logs >"$run/logs"
 	watch_pid "$run/main.pid"
+}
+
+# The package's unit would end this server, or delete its pid file. By hawser-generator's drop-in, it does not start while this
+# link leads to a file: until the main process ends.
+bar_package_unit()
+{
+	ln -sfT "/proc/$main/root$run/mark" "$resources/${0##*/}-runs-as-cluster-service" ||
+		say warning "the package's unit is not kept from starting: check that /run has room"
 }
 
 # offer_reload: writes the command "reload" into the resource's folder, for a server that runs on a copy of its configuration.
@@ -457,6 +471,25 @@ answers_http()
 	return 1
 }
 
+# Prints the descriptor and the path of each file that the main process has open only for writing.
+open_logs()
+{
+	find "/proc/$main/fd/" -type l -perm 300 -lname '/*' -printf '%f %l\n' 2>/dev/null
+}
+
+# logrotate asks the package's unit to reopen the logs, and that does not reach this server. A rotated log has got a suffix.
+reopen_rotated_logs()
+{
+	logs=$(open_logs)
+	if [ -e "$run/logs" ] && printf '%s\n' "$logs" | awk 'FILENAME != "-" { before[$1] = $0; next }
+		$1 in before && $0 != before[$1] && index($0, before[$1]) == 1 { rotated = 1 } END { exit !rotated }' "$run/logs" -; then
+		("$reopen") || { say warning "the server still writes to a rotated log, since it cannot be reloaded"; return; }
+		say notice "the server reopens its logs, which have been rotated"
+	else
+		printf '%s\n' "$logs" >"$run/logs"
+	fi
+}
+
 # For a server of several programs: fails with a reason unless the others run too.
 check_others()
 {
@@ -475,6 +508,7 @@ status()
 	fi
 	is_fit || fail "$OCF_ERR_GENERIC" "the server $unfit: it must be restarted"
 	check_others
+	[ -z "$reopen" ] || is_probe || reopen_rotated_logs
 	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
 		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"
 	fi

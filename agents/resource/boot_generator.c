@@ -40,7 +40,7 @@ static void make_link(const char *parent, const char *kind, const char *unit, co
 	failed = true;
 }
 
-static void drop_in(const char *unit, const char *setting, const char *value)
+static bool drop_in(const char *unit, const char *comment, const char *setting, const char *value)
 {
 	char path[PATH_MAX];
 	FILE *f;
@@ -50,24 +50,40 @@ static void drop_in(const char *unit, const char *setting, const char *value)
 	snprintf(path, sizeof(path), "%s.d/" BOOT_GUARD, unit);
 	f = fopen(path, "ae");
 	if (f)
-		fprintf(f, "# Only Hawser mounts the disk of a service: see " BOOT_RECORD ".\n[Unit]\n%s%s\n", setting, value);
+		fprintf(f, "# %s\n[Unit]\n%s%s\n", comment, setting, value);
 	if (f && fclose(f) == 0)
-		return;
-	fprintf(stderr, "hawser-generator: %s cannot be written (%m), so the disk may be mounted twice: remove it from /etc/fstab\n",
-		path);
+		return true;
 	failed = true;
+	return false;
+}
+
+static void protect_disk(const char *unit, const char *setting, const char *value)
+{
+	if (!drop_in(unit, "Only Hawser mounts the disk of a service: see " BOOT_RECORD ".", setting, value))
+		fprintf(stderr, "hawser-generator: %s gets no drop-in (%m), so its disk may be mounted twice: take it out of /etc/fstab\n",
+			unit);
+}
+
+/* The agent makes the link: see bar_package_unit in agent_server.sh. A condition would let systemctl report success. */
+static void protect_server(const char *unit, const char *agent)
+{
+	char link[64];
+
+	snprintf(link, sizeof(link), "!/run/hawser-resources/%s-runs-as-cluster-service", agent);
+	if (!drop_in(unit, "While the cluster runs this server, restart it with clusvcadm -R.", "AssertPathExists=", link))
+		fprintf(stderr, "hawser-generator: %s gets no drop-in (%m), so it may end the cluster's server: disable it\n", unit);
 }
 
 /* A condition would let the units start that require the mount, and they would write to the folder below it. */
 static void guard(const struct boot_unit *unit)
 {
-	drop_in(unit->name, "AssertPathIsMountPoint=|", strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
+	protect_disk(unit->name, "AssertPathIsMountPoint=|", strpbrk(unit->guard, "%\\\r\n") ? "%f" : unit->guard);
 }
 
 /* fsck runs before the mount's assertion is checked, and would replay the journal of a disk that another node has mounted. */
 static void skip_fsck(const char *unit)
 {
-	drop_in(unit, "ConditionPathExists=", "!/");
+	protect_disk(unit, "ConditionPathExists=", "!/");
 }
 
 static bool is_enabled_init_script(const char *unit)
@@ -167,5 +183,8 @@ int main(int argc, char **argv)
 	for (size_t i = 0; i < units.n_disks; i++)
 		boot_fsck_each_unit(units.disks[i].source, skip_fsck);
 	boot_units_free(&units);
+	protect_server("apache2.service", "apache");
+	protect_server("httpd.service", "apache");
+	protect_server("nginx.service", "nginx");
 	return failed || (is_enabled && mkdir(BOOT_MARK, 0755) < 0);
 }

@@ -160,7 +160,8 @@ def test_systemd_does_not_bring_a_stopped_server_back(cluster, resource, started
         return sh(n1, "systemctl show --value -p SubState nginx").strip()
 
     # A unit that fails removes its PIDFile=, which the cluster's server has too.
-    n1.write(UNITS + "nginx.service.d/override.conf", "[Service]\nRestart=always\nRestartSec=900\n" +
+    n1.write(UNITS + "nginx.service.d/override.conf",
+             "[Unit]\nAssertPathExists=\n[Service]\nRestart=always\nRestartSec=900\n" +
              "PIDFile=\nExecStart=\nExecStart=/bin/false\n" * (started_by == "cluster"))
     sh(n1, "systemctl daemon-reload")
     if started_by == "unit":

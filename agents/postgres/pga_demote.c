@@ -9,6 +9,7 @@
 #define KILL_MS 5000
 #define LOOK_MS 20
 #define ARCHIVER_MS 10000
+#define CHECKPOINTER ": checkpointer"
 
 /* It runs while clients still write, and leaves little for the checkpoint of the shutdown. */
 bool pga_checkpoint(struct pga *a)
@@ -81,13 +82,35 @@ static uint64_t last_record(struct pga *a)
 	return pga_lsn_parse(pga_control_value(control.data, "Latest checkpoint location"));
 }
 
-/* Returns as last_record(). No process of a server can write after that record. */
+/* 0: none. */
+static pid_t child_titled(const struct pga_process *server, const char *title)
+{
+	PGA_LISTING(proc, "/proc");
+	struct pga_process child;
+
+	for (int at = 0; pga_next_child(&proc, &at, server->pid, &child);)
+		if (pga_process_shows(child.pid, title))
+			return child.pid;
+	return 0;
+}
+
+/*
+ * Returns as last_record(). No process of a server can write after that record.
+ * A server that recovers from a crash writes none, and a shutdown at the start of that recovery never ends its new checkpointer.
+ */
 static uint64_t shut_down(struct pga *a, const struct pga_process *server, const struct pga_primary *seen)
 {
+	const pid_t checkpointer = seen ? 0 : child_titled(server, CHECKPOINTER);
+	const bool recovers = !seen && child_titled(server, ": startup");
 	uint64_t begun = pga_now(), last;
 
 	kill(server->pid, SIGINT);
 	while (!pga_process_ends(server, pga_now() < begun + 1000 ? LOOK_MS : 10 * LOOK_MS)) {
+		if (!seen && (recovers || (child_titled(server, CHECKPOINTER) ?: checkpointer) != checkpointer)) {
+			pga_log(a, "the server has crashed: it is stopped without a checkpoint");
+			(void)kill_server(a, server); /* the script's stop follows, and judges */
+			return 0;
+		}
 		if (!end_other_senders(server, seen) && (last = last_record(a)))
 			return last;
 		if (pga_now() > begun + a->shutdown_s * UINT64_C(1000)) {

@@ -235,7 +235,7 @@ static void remedy_of_slow_agent(const struct rg_svc *s, struct clu_remedy *reme
 		clu_remedy_add(remedy, CLU_DO_ENABLE, s->name);
 	} else if (!s->local->slow.is_start && s->local->slow.ran_ms >= RG_HUNG_START_MS) {
 		clu_buf_str(&remedy->text,
-			"if it hangs, kill the agent on that node (pgrep -af ' stop$'), which counts as a failed stop. A corrected "
+			"if it hangs, kill the agent on that node (pgrep -af ' (stop|demote)$'), which counts as a failed stop. A corrected "
 			"cluster.conf does not change this stop: if it can never succeed, end the program by hand, disable the service "
 			"with --force, and kill that stop too");
 	}

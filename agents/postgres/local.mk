@@ -8,7 +8,8 @@ hawser_pgreplica_SOURCES = $(PGA_CORE) agents/postgres/pga.h agents/postgres/pga
 	agents/postgres/pga_folder.c agents/postgres/pga_follow.c agents/postgres/pga_job.c agents/postgres/pga_lag.c \
 	agents/postgres/pga_main.c agents/postgres/pga_observe.c agents/postgres/pga_position.c agents/postgres/pga_primary.c \
 	agents/postgres/pga_process.c agents/postgres/pga_report.c agents/postgres/pga_review.c agents/postgres/pga_server.c \
-	agents/postgres/pga_restore.c agents/postgres/pga_source.c agents/postgres/pga_sql.c lib/base/clu_path.c lib/base/clu_store.c
+	agents/postgres/pga_restore.c agents/postgres/pga_source.c agents/postgres/pga_sql.c lib/base/clu_path.c lib/base/clu_store.c \
+	lib/base/clu_room.c
 hawser_pgreplica_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/postgres/core $(PQ_CFLAGS) $(GNUTLS_CFLAGS)
 hawser_pgreplica_LDADD = $(PQ_LIBS) $(GNUTLS_LIBS)
 

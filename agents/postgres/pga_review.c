@@ -2,6 +2,7 @@
 /* The warnings of `position`. rgmanager shows as many as fit into one line, so the gravest come first. */
 #include "config.h"
 
+#include "clu_room.h"
 #include "pga.h"
 
 #define COMPARE_MS 10000
@@ -11,6 +12,7 @@
 	"name IN (SELECT split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting WHERE (setrole, setdatabase) <> (0, 0) " \
 	" AND (setrole = 0 OR pg_get_userbyid(setrole) = session_user) "                                                        \
 	" AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))"
+#define MAY_DIFFER "regexp_split_to_array(coalesce(current_setting('hawser.may_differ', true), ''), '[, ]+')"
 #define WAITS_FOR_STANDBY "(on|true|yes|1|remote_apply)"
 
 /* The faults that the copies share are named by the primary alone, since only it can mend them. */
@@ -62,7 +64,17 @@ static const char role_rights[] =
 	" AND has_function_privilege(oid, 'pg_stat_file(text, bool)', 'EXECUTE') "
 	" AND has_function_privilege(oid, 'pg_read_binary_file(text)', 'EXECUTE') "
 	" AND has_function_privilege(oid, 'pg_read_binary_file(text, int8, int8, bool)', 'EXECUTE'), "
-	"pg_has_role(oid, 'pg_read_all_settings', 'MEMBER') FROM pg_roles WHERE rolname = 'hawser_replication'";
+	"pg_has_role(oid, 'pg_read_all_settings', 'MEMBER') AND has_function_privilege(oid, 'pg_hba_file_rules()', 'EXECUTE') "
+	"FROM pg_roles WHERE rolname = 'hawser_replication'";
+
+#define GRANT_COMPARISON \
+	"GRANT pg_read_all_settings TO hawser_replication; GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO hawser_replication"
+
+/* Without the options, which may hold a secret. The rules for replication, and for these two nodes, differ by design. */
+static const char client_rules[] =
+	"SELECT concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method), "
+	"line_number FROM pg_hba_file_rules() WHERE error IS NULL AND auth_method <> 'reject' AND database <> '{replication}' "
+	"AND user_name <> '{hawser_replication}' AND (address IN (host(inet_client_addr()), host(inet_server_addr()))) IS NOT TRUE";
 
 /*
  * The first rule that matches must admit the copy at each address that the query %s returns. A rule with a host name, a group,
@@ -90,7 +102,7 @@ static const char shared_settings[] =
 	"AND name !~ '_(file|directory)$|^(wal|commit_timestamp|subtransaction)_buffers$' "
 	"AND name NOT IN ('cluster_name', 'hot_standby_feedback', 'max_slot_wal_keep_size', 'wal_keep_size', 'wal_recycle', "
 	" 'max_stack_depth') "
-	"AND name <> ALL (regexp_split_to_array(coalesce(current_setting('hawser.may_differ', true), ''), '[, ]+'))";
+	"AND name <> ALL (" MAY_DIFFER ")";
 
 static const char logical_slots[] =
 	"SELECT slot_name FROM pg_replication_slots s WHERE slot_type = 'logical' AND NOT temporary AND wal_status <> 'lost' "
@@ -126,6 +138,24 @@ static bool compare_settings(struct pga_session *own, struct pga_session *primar
 	if (names.len)
 		clu_buf_printf(ret, "warning: settings differ from the primary's: %.90s; make them equal, or list them in hawser.may_differ\n",
 			names.data);
+	return true;
+}
+
+static bool compare_client_rules(struct pga_session *own, struct pga_session *primary, struct clu_buf *ret)
+{
+	if (!pga_holds(primary, "has_function_privilege('pg_hba_file_rules()', 'EXECUTE')") ||
+		pga_holds(own, "'hba_file' = ANY (" MAY_DIFFER ")"))
+		return true;
+	if (!pga_ask(own, client_rules) || !pga_ask(primary, client_rules))
+		return false;
+	for (int row = 0; row < pga_rows(primary); row++) {
+		if (row_of(own, pga_value(primary, row, 0)) >= 0)
+			continue;
+		clu_buf_printf(ret, "warning: pg_hba.conf lacks the rule in line %s of the primary's, so a failover can lock clients out: "
+				    "copy it and reload, or list hba_file in hawser.may_differ\n",
+			pga_value(primary, row, 1));
+		break;
+	}
 	return true;
 }
 
@@ -184,7 +214,7 @@ static void compare_with_primary(struct pga_session *s)
 	}
 	if (!pga_source_locate(a, s, &source) || !pga_source_connect(a, &source, &primary, 2) || !pga_note_backlog(&primary) ||
 		!admits_primary(s, &primary, &found) || !compare_slots(s, &primary, &found) ||
-		!compare_settings(s, &primary, &found)) {
+		!compare_client_rules(s, &primary, &found) || !compare_settings(s, &primary, &found)) {
 		note_failed_comparison(a);
 		fputs(warnings, stdout);
 		return;
@@ -206,9 +236,9 @@ static void review_role(struct pga_session *s)
 	if (!pga_is_true(s, 0, 0))
 		pga_warn("the role hawser_replication lacks rights, so no copy could follow anew: run hawser-postgres primary%s here",
 			clu_buf_text(&names));
-	/* COMPAT: release 1.0 did not grant this. Without it, a standby cannot compare shared_preload_libraries, for example. */
-	else if (!pga_is_true(s, 0, 1) && !pga_ask(s, "SET LOCAL synchronous_commit = local; GRANT pg_read_all_settings TO hawser_replication"))
-		pga_warn("some settings are not compared: run GRANT pg_read_all_settings TO hawser_replication (%s)", s->agent->why);
+	/* COMPAT: release 1.0 did not grant these. Without them, a standby cannot compare all settings, or pg_hba.conf. */
+	else if (!pga_is_true(s, 0, 1) && !pga_ask(s, "SET LOCAL synchronous_commit = local; " GRANT_COMPARISON))
+		pga_warn("some settings are not compared: run " GRANT_COMPARISON " (%s)", s->agent->why);
 }
 
 static void review_primary(struct pga_session *s)
@@ -223,6 +253,8 @@ static void review_primary(struct pga_session *s)
 /* The position is known by now, so a question without an answer only leaves its warning out. */
 void pga_review(struct pga_session *s, bool is_primary)
 {
+	if (clu_is_full(s->agent->data) || clu_is_full(TEXT("%s/pg_wal", s->agent->data)))
+		pga_warn("the disk of %s or of its WAL is full, so writes fail: remove other files, or grow it", s->agent->data);
 	pga_conf_review(s);
 	if (is_primary)
 		review_primary(s);

@@ -55,7 +55,8 @@ def test_a_full_disk_is_a_fault_and_keeps_what_may_be_a_database(cluster, server
 @pytest.mark.parametrize("agent, unit, pid_file", [("apache", "apache2", "/run/apache2/apache2.pid"),
                                                    ("nginx", "nginx", "/run/nginx.pid")])
 def test_the_packages_unit_and_logrotate_do_the_server_no_harm(cluster, agent, unit, pid_file):
-    n1, _ = run_on_first(cluster, IP + '<{0} name="web"><action name="monitor" depth="*" interval="1"/></{0}>'.format(agent))
+    check = '<action name="monitor" depth="*" interval="1"/>'
+    n1, _ = run_on_first(cluster, IP + '<%s name="web">%s</%s>' % (agent, check, agent))
     pid, log = n1.read(pid_file), "/var/log/%s/access.log" % unit
     assert n1.run("systemctl", "restart", unit).code
     assert pid and n1.read(pid_file) == pid

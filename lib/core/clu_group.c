@@ -87,6 +87,7 @@ void clu_group_reset(struct clu_group *g, uint64_t incarnation)
 	g->number = g->repeated = g->branch = g->tag = g->snap_id = g->last_snap = 0;
 	g->round = g->waiting = g->core_has_state = false;
 	g->quorate_seq = g->told_seq = 0;
+	g->n_quorate_nodes = 0;
 }
 
 bool clu_group_is_admitted(const struct clu_group *g)
@@ -195,6 +196,9 @@ static int on_left(struct clu_group *g, const struct clu_group_change *c)
 		return 0;
 	for (unsigned i = 0; i < n_left; i++)
 		g->branch = group_non_zero(group_mix(g->branch, left[i].nodeid));
+	/* Otherwise "1 has left 2 and 3" equals "1 and 2 have left 3". Both happen if node 2 does not see the loss of 3. */
+	if (group_all_reopen(g))
+		g->branch = group_mix(g->branch, n_left);
 	for (unsigned i = 0; i < g->n_peers; i++)
 		if (g->peers[i].admitted)
 			g->branch = group_mix(g->branch, g->peers[i].nodeid);
@@ -244,6 +248,13 @@ static void drop_old_quorum(struct clu_group *g, const struct clu_group_change *
 			g->held = false;
 }
 
+void group_renumber(struct clu_group *g)
+{
+	g->number = group_non_zero(group_mix(g->incarnation, ++g->n_views));
+	for (unsigned i = 0; i < g->n_peers; i++)
+		g->peers[i].number = g->peers[i].said = 0;
+}
+
 int clu_group_confchg(struct clu_group *g, const struct clu_group_change *c)
 {
 	int r;
@@ -269,13 +280,9 @@ int clu_group_confchg(struct clu_group *g, const struct clu_group_change *c)
 				return r;
 		}
 	}
-	g->number = group_non_zero(group_mix(g->incarnation, ++g->n_views));
-	for (unsigned i = 0; i < g->n_peers; i++) {
-		g->peers[i].number = 0;
-		g->peers[i].said = 0;
-		if (c->n_joined)
-			g->peers[i].refused = false;
-	}
+	group_renumber(g);
+	for (unsigned i = 0; i < g->n_peers && c->n_joined; i++)
+		g->peers[i].refused = false;
 	g->round = anyone_new(g);
 	if (g->round) {
 		r = group_send_hello(g);

@@ -29,6 +29,10 @@
  *   the later one knows best. Losers drop their state: their core gets STATE as a
  *   newcomer does, and the winners see them join with fresh = false (and as left
  *   before that: they had lost them).
+ * - Unseen loss. corosync reports a loss only when a synchronisation completes. So one
+ *   side of a split may lose the other, which sees neither that nor the merge. That side
+ *   learns it from a member's HELLO with another branch, and answers. If it wins, its
+ *   core sees the member leave and join at the admission.
  * - Fragments. Messages above the limit of the transport are cut; pieces that a
  *   view interrupted are sent again by their sender from the start, and half
  *   messages are dropped by all, so a message is delivered to all or to none.

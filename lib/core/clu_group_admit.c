@@ -31,7 +31,7 @@ int group_send_hello(struct clu_group *g)
 	Hawser__GroupHello h = HAWSER__GROUP_HELLO__INIT;
 	uint32_t nodes[CLU_MAX_NODES];
 	uint64_t numbers[CLU_MAX_NODES];
-	uint8_t bytes[256 + CLU_MAX_NODES * 16];
+	uint8_t bytes[256 + CLU_MAX_NODES * 24];
 
 	h.number = g->number;
 	h.incarnation = g->incarnation;
@@ -39,6 +39,9 @@ int group_send_hello(struct clu_group *g)
 	h.tag = g->tag;
 	h.snap_wait = g->waiting ? g->snap_id : 0;
 	h.quorate_seq = g->quorate_seq;
+	h.quorate_nodes = g->quorate_nodes;
+	h.n_quorate_nodes = g->n_quorate_nodes;
+	h.reopens = true;
 	h.weight = g->weight;
 	h.used = g->core_has_state;
 	h.proto_min = g->proto_min;
@@ -115,6 +118,59 @@ int group_give_snapshot(struct clu_group *g)
 			b.len, false);
 	clu_buf_free(&b);
 	return r;
+}
+
+/* ---- a loss that only the other side has seen ---- */
+
+/* COMPAT: a member of release 1.0.0 does not answer, goes on counting the other side, and computes branches in its own way. */
+bool group_all_reopen(const struct clu_group *g)
+{
+	for (unsigned i = 0; i < g->n_peers; i++)
+		if (g->peers[i].admitted && !g->peers[i].reopens)
+			return false;
+	return true;
+}
+
+bool group_has_parted(const struct clu_group *g, const struct peer *p)
+{
+	return p->admitted && p->branch != g->branch && group_all_reopen(g);
+}
+
+/*
+ * All of our branch get this HELLO at the same point, and begin a round. If it is only late, that round admits nobody.
+ * We cannot have had a quorum of our own since the sender has had one without us: ours was that of the merged ring.
+ * The core gets the quorum once more when the merge is settled, as after any other.
+ */
+static int answer_parted(struct clu_group *g, const Hawser__GroupHello *h)
+{
+	bool has_us = !h->n_quorate_nodes;
+
+	for (size_t i = 0; i < h->n_quorate_nodes; i++)
+		has_us |= h->quorate_nodes[i] == g->nodeid;
+	if (!has_us)
+		g->quorate_seq = 0;
+	if (!g->held && g->quorum.quorate) {
+		g->held = true;
+		g->quorum.lost = false;
+	}
+	if (g->round)
+		return 0;
+	g->round = true;
+	group_renumber(g);
+	return group_send_hello(g);
+}
+
+static int tell_parted(struct clu_group *g)
+{
+	struct clu_member_left left[CLU_MAX_NODES];
+	unsigned n = 0;
+
+	for (const struct peer *p = g->peers; p < g->peers + g->n_peers; p++)
+		if (group_has_parted(g, p))
+			left[n++] = (struct clu_member_left){ p->nodeid, CLU_LEFT_NODE };
+	for (unsigned i = 0; i < n; i++)
+		group_peer_find(g, left[i].nodeid)->admitted = false;
+	return n ? group_tell_view(g, NULL, 0, left, n, false) : 0;
 }
 
 /* ---- admission ---- */
@@ -225,13 +281,17 @@ static int admit(struct clu_group *g)
 
 	g->round = false;
 	if (g->quorate)
-		g->quorate_seq = g->quorum.ring.seq;
+		group_note_quorum(g);
 	refuse_strangers(g, winner);
 	self = group_peer_find(g, g->nodeid);
 	if (self->refused) {
 		refuse_self(g);
 		return 0;
 	}
+	if (winner && self->branch == winner)
+		r = tell_parted(g);
+	if (r < 0)
+		return r;
 	id = winner;
 	for (unsigned i = 0; i < g->n_peers; i++)
 		id = group_mix(id, g->peers[i].refused ? 0 : g->peers[i].number);
@@ -245,7 +305,7 @@ static int admit(struct clu_group *g)
 			continue;
 		if (old) {
 			/* What we did not see ourselves, its HELLO and the snapshots since tell. */
-			if (!p->admitted) {
+			if (!p->admitted || self->branch != winner) {
 				p->tag = p->hello_tag;
 				p->synced = p->snap_wait == 0 || p->snap_wait == g->last_snap;
 			}
@@ -293,20 +353,25 @@ int group_on_hello(struct clu_group *g, struct peer *p, const void *data, size_t
 {
 	Hawser__GroupHello *h = hawser__group_hello__unpack(NULL, len, data);
 	uint64_t digest;
+	int r = 0;
 
-	if (h && !g->round) {
-		hawser__group_hello__free_unpacked(h, NULL);
-		return 0;
-	}
 	if (!h || h->n_nodes != h->n_numbers || h->n_nodes > CLU_MAX_NODES || h->number == 0) {
 		g->bad++;
 		if (h)
 			hawser__group_hello__free_unpacked(h, NULL);
 		return 0;
 	}
+	p->branch = h->branch;
+	/* A node's new daemon may speak before corosync has told the end of the old one. */
+	if (h->incarnation == p->incarnation && group_has_parted(g, p))
+		r = answer_parted(g, h);
+	if (r < 0 || !g->round) {
+		hawser__group_hello__free_unpacked(h, NULL);
+		return r;
+	}
 	p->number = h->number;
 	p->incarnation = h->incarnation;
-	p->branch = h->branch;
+	p->reopens = h->reopens;
 	p->hello_tag = h->tag;
 	p->snap_wait = h->snap_wait;
 	p->quorate_seq = h->quorate_seq;

@@ -26,7 +26,7 @@ struct peer {
 	uint64_t incarnation, branch, hello_tag, snap_wait;
 	uint64_t quorate_seq;
 	uint32_t weight;
-	bool used;
+	bool used, reopens;
 	uint32_t proto_min, proto_max;
 };
 
@@ -50,6 +50,8 @@ struct clu_group {
 	bool quorate;
 	uint32_t weight;		/* of our core's state */
 	uint64_t quorate_seq;		/* last ring in which our branch was quorate */
+	uint32_t quorate_nodes[CLU_MAX_NODES];	/* of that ring */
+	unsigned n_quorate_nodes;
 	bool held;			/* the quorum news below waits for the end of a merge */
 	struct clu_quorum quorum;
 	uint32_t quorum_nodes[CLU_MAX_NODES];
@@ -91,6 +93,7 @@ static inline uint64_t group_non_zero(uint64_t h)
 
 /* clu_group.c */
 struct peer *group_peer_find(struct clu_group *g, uint32_t nodeid);	/* NULL: not present */
+void group_renumber(struct clu_group *g);	/* no HELLO of before counts any more */
 
 /* clu_group_tell.c: what the core hears. */
 void group_kept_drop(struct clu_group *g);
@@ -98,10 +101,13 @@ int group_keep_message(struct clu_group *g, uint32_t from, const void *data, siz
 int group_tell_view(struct clu_group *g, const struct clu_member *joined, unsigned n_joined,
 	const struct clu_member_left *left, unsigned n_left, bool first);
 void group_tell_state(struct clu_group *g, uint32_t from, const void *data, size_t len);
+void group_note_quorum(struct clu_group *g);	/* the last news is our branch's own quorum */
 void group_tell_quorum(struct clu_group *g);	/* what was held back, if it may go now */
 
 /* clu_group_admit.c: who becomes a member, and with which state. */
 int group_send_hello(struct clu_group *g);
+bool group_all_reopen(const struct clu_group *g);	/* every member handles an unseen loss */
+bool group_has_parted(const struct clu_group *g, const struct peer *p);	/* a member, but its HELLO has another branch */
 int group_flush_before(struct clu_group *g);
 int group_give_snapshot(struct clu_group *g);
 int group_on_hello(struct clu_group *g, struct peer *p, const void *data, size_t len);

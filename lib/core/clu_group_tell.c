@@ -28,6 +28,8 @@ bool clu_group_merge_is_open(const struct clu_group *g)
 
 		if (!p->admitted && !p->refused && p->nodeid != g->nodeid && (p->number == 0 || p->branch != 0))
 			return true;
+		if (g->round && p->number && group_has_parted(g, p))
+			return true;
 	}
 	return g->waiting;
 }
@@ -41,6 +43,13 @@ void group_tell_quorum(struct clu_group *g)
 	g->held = false;
 	ev.u.quorum = g->quorum;
 	g->host.deliver(g->host.ctx, &ev);
+}
+
+void group_note_quorum(struct clu_group *g)
+{
+	g->quorate_seq = g->quorum.ring.seq;
+	g->n_quorate_nodes = g->quorum.n_nodes;
+	memcpy(g->quorate_nodes, g->quorum_nodes, sizeof(g->quorate_nodes));
 }
 
 void clu_group_weight(struct clu_group *g, uint32_t weight)
@@ -64,7 +73,7 @@ int clu_group_quorum(struct clu_group *g, const struct clu_quorum *q)
 	g->held = true;
 	/* During a round the news may be about a merged ring: it is not our branch's own quorum. */
 	if (q->quorate && !g->round)
-		g->quorate_seq = q->ring.seq;
+		group_note_quorum(g);
 	group_tell_quorum(g);
 	return 0;
 }

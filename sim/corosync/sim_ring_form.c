@@ -54,6 +54,17 @@ static void tell_ring(struct sim_node *n, enum sim_daemon_kind k)
 		sim_group_ring(&n->d[k], &ring);
 }
 
+/* The nodes that have had a newer ring than side k. */
+static sim_nodes went_on(struct sim_ring *const *old, const sim_nodes *sub, unsigned n_old, unsigned k)
+{
+	sim_nodes nodes = 0;
+
+	for (unsigned j = 0; j < n_old; j++)
+		if (old[j] && old[j]->id > old[k]->id)
+			nodes |= sub[j];
+	return nodes;
+}
+
 /* One new ring of the nodes in `mask`. */
 static void form(struct sim_world *w, sim_nodes mask)
 {
@@ -78,6 +89,10 @@ static void form(struct sim_world *w, sim_nodes mask)
 	/* Whoever does not come along from the same ring is lost, also if it is back already by another way. */
 	for (unsigned k = 0; k < n_old; k++)
 		lost[k] = old[k] ? old[k]->members & ~sub[k] : 0;
+	/* A side that has completed no synchronisation in the meantime may see neither the loss nor the return. */
+	for (unsigned k = 0; k < n_old && w->unseen_losses; k++)
+		if (old[k] && old[k]->stalled)
+			lost[k] &= ~went_on(old, sub, n_old, k);
 	/* A token that was away for a moment goes on; one that was lost makes a new ring, also with the same members. */
 	if (n_old == 1 && old[0] && old[0]->members == mask && !old[0]->renew &&
 		(!old[0]->stalled || w->now_us - old[0]->stalled_us < TOKEN_US)) {

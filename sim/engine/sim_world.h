@@ -313,6 +313,7 @@ struct sim_world {
 	bool pair_promise;	/* sim_promise_pair.c applies */
 	bool calm;		/* no more faults */
 	bool preflight;		/* rgmanager makes preflight checks */
+	bool unseen_losses;	/* only one side of a split may learn of it (doc/corosync.md 5) */
 	struct {
 		unsigned node;
 		uint64_t until_us;

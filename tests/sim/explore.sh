@@ -54,6 +54,12 @@ else
 	echo "FAIL explore with early rings: look at one with: hasim seed N --early [--pair] --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --unseen --seeds 1..150; then
+	echo "PASS explore with unseen losses"
+else
+	echo "FAIL explore with unseen losses: look at one with: hasim seed N --unseen --trace"
+	bad=1
+fi
 if "$hasim" explore --jobs 2 --rooms --seeds 1..60; then
 	echo "PASS explore of two rooms"
 else

@@ -34,6 +34,7 @@ static void usage(FILE *f)
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --rooms   another kind of history: two rooms with qnetd and watchdogs\n"
 	      "  --early   adds early rings to any kind of history, with true and false evidence\n"
+	      "  --unseen  in any kind of history, a side that forms no ring during a split does not learn of it\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -129,6 +130,7 @@ int main(int argc, char **argv)
 		{ "gnbd", no_argument, NULL, 'G' },
 		{ "rules", no_argument, NULL, 'R' },
 		{ "early", no_argument, NULL, '7' },
+		{ "unseen", no_argument, NULL, 'U' },
 		{ "rooms", no_argument, NULL, '2' },
 		{ "pair", no_argument, NULL, 'P' },
 		{ "replication", no_argument, NULL, 'C' },
@@ -202,6 +204,9 @@ int main(int argc, char **argv)
 			break;
 		case '7':
 			o.with |= SIM_WITH_EARLY;
+			break;
+		case 'U':
+			o.with |= SIM_WITH_UNSEEN;
 			break;
 		case '2':
 			o.with |= SIM_WITH_ROOMS;

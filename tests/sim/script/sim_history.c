@@ -113,6 +113,7 @@ int sim_history_run(const struct sim_plan *p, FILE *trace, struct sim_result *re
 	w->pair_promise = p->pair_promise;
 	w->identities = p->identities;
 	w->preflight = p->preflight;
+	w->unseen_losses = p->unseen_losses;
 	c = w->conf = parse_conf(w, p);
 	if (c) {
 		sim_quorum_setup(w);

@@ -240,6 +240,12 @@ static void read_preflight(struct reader *r, struct sim_words *w)
 	r->plan->preflight = true;
 }
 
+static void read_unseen_losses(struct reader *r, struct sim_words *w)
+{
+	(void)w;
+	r->plan->unseen_losses = true;
+}
+
 static void read_pair_promise(struct reader *r, struct sim_words *w)
 {
 	(void)w;
@@ -276,6 +282,7 @@ static void read_line(struct reader *r, char *line)
 		{ "no-luck", false, read_no_luck },
 		{ "identities", false, read_identities },
 		{ "preflight", false, read_preflight },
+		{ "unseen-losses", false, read_unseen_losses },
 		{ "pair-promise", false, read_pair_promise },
 		{ "cmand", false, read_cmand },
 		{ "dlm", false, read_dlm },
@@ -311,7 +318,7 @@ static void read_line(struct reader *r, char *line)
 		return;
 	}
 	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, identities, preflight, "
-		"cmand, dlm, gnbd, "
+		"unseen-losses, cmand, dlm, gnbd, "
 		"pair-promise, off, conf, at, expect, until, calm", word);
 }
 
@@ -427,6 +434,8 @@ void sim_script_write(const struct sim_plan *p, const char *comment, struct clu_
 		clu_buf_str(ret, "no-luck\n");
 	if (p->preflight)
 		clu_buf_str(ret, "preflight\n");
+	if (p->unseen_losses)
+		clu_buf_str(ret, "unseen-losses\n");
 	if (p->identities)
 		clu_buf_str(ret, "identities\n");
 	if (p->pair_promise)

@@ -7,6 +7,7 @@
  *   no-luck                      nothing fails by chance, all takes the time it mostly takes
  *   identities                   machines know a resource by its device, address or file (sim_identity.h)
  *   preflight                    rgmanager makes preflight checks, which find work by hand (sim_by_hand.h)
+ *   unseen-losses                a side that has formed no ring during a split sees neither the loss nor the merge
  *   pair-promise                 the promise of sim_promise_pair.c applies
  *   cmand                        cmand runs on every node
  *   off NODE ...                 not switched on at the start

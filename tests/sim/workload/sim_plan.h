@@ -22,6 +22,7 @@ struct sim_plan {
 	bool dlm;		/* so does dlmd, with programs that take locks (sim_dlm.h) */
 	bool gnbd;		/* so does gnbd_serv, with imports that write (sim_gnbd.h) */
 	bool preflight;		/* rgmanager makes preflight checks (sim_by_hand.h) */
+	bool unseen_losses;	/* see struct sim_world */
 	bool identities;	/* machines know a resource by what it is (sim_identity.h) */
 	bool pair_promise;	/* sim_promise_pair.c applies */
 	bool no_luck;		/* nothing fails by chance, and all takes the time it mostly takes */
@@ -36,7 +37,7 @@ struct sim_plan {
 enum sim_with { SIM_WITH_QDISK = 1, SIM_WITH_CMAND = 2, SIM_WITH_DLM = 4, SIM_WITH_SIGNS = 8,
 	SIM_WITH_WATCHDOG = 16, SIM_WITH_GNBD = 32, SIM_WITH_RULES = 64, SIM_WITH_ROOMS = 65536,
 	SIM_WITH_EDITS = 128, SIM_WITH_PAIR = 256, SIM_WITH_COPIES = 2048,
-	SIM_WITH_BY_HAND = 131072, SIM_WITH_EARLY = 1 << 24,
+	SIM_WITH_BY_HAND = 131072, SIM_WITH_EARLY = 1 << 24, SIM_WITH_UNSEEN = 1 << 25,
 	SIM_WITH_QUIET_EDITS = 4096 };	/* bits: has it in any case, else by the seed */
 /* By chance. n_nodes, n_faults: 0 = by the seed too. with: enum sim_with. */
 void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsigned n_faults, unsigned with);

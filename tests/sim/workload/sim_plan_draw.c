@@ -22,6 +22,11 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	struct sim_draw d = { .config_version = 1 };
 	uint64_t at_us;
 
+	if (with & SIM_WITH_UNSEEN) {
+		sim_plan_draw(ret, seed, n_nodes, n_faults, with & ~(unsigned)SIM_WITH_UNSEEN);
+		ret->unseen_losses = true;
+		return;
+	}
 	if (with & SIM_WITH_EARLY) {
 		sim_plan_draw(ret, seed, n_nodes, n_faults, with & ~(unsigned)SIM_WITH_EARLY);
 		sim_early_draw(ret, seed);

@@ -446,11 +446,76 @@ static void an_open_admission_names_the_silent_node(void **state)
 	free(w);
 }
 
+static void tell_quorum_of_side(struct gw_world *w, int side, bool quorate)
+{
+	uint32_t nodes[GW_NODES];
+	struct clu_quorum q = { .quorate = quorate, .ring.seq = ++w->ring, .nodes = nodes };
+
+	for (unsigned i = 1; i <= GW_NODES; i++)
+		if (w->n[i].up && w->n[i].side == side)
+			nodes[q.n_nodes++] = i;
+	for (unsigned i = 0; i < q.n_nodes; i++)
+		assert_int_equal(clu_group_quorum(w->n[nodes[i]].g, &q), 0);
+}
+
+/* Node 1 dies, and node 4 loses all others. Nodes 2 and 3 see only the death, and then the quorum of the merged ring. */
+static void part_unseen(bool has_quorum_alone)
+{
+	static const uint32_t members[] = { 2, 3, 4 };
+	static const struct clu_member_left dead = { 1, CLU_LEFT_NODE };
+	const bool others[GW_NODES + 1] = { [1] = true, [2] = true, [3] = true };
+	struct gw_world *w = calloc(1, sizeof(*w));
+	unsigned views;
+
+	w->rng = 7;
+	for (unsigned i = 1; i <= 4; i++)
+		gw_start(w, i);
+	gw_deliver_all(w);
+	tell_quorum_of_side(w, 0, true);
+	gw_drop_node(w, 1);
+	w->n[4].side = 1;
+	gw_change(w, 1, NULL, others, CLU_LEFT_NODE);
+	tell_quorum_of_side(w, 1, has_quorum_alone);
+	gw_say(w, 4);
+	gw_deliver_all(w);
+
+	for (unsigned i = 2; i <= 4; i++) {
+		const struct clu_group_change loss = { { 2, w->ring + 1 }, members, 3, NULL, 0, &dead, 1 };
+		const struct clu_group_change join = { { 2, w->ring }, members, 3, members, 2, NULL, 0 };
+
+		assert_int_equal(clu_group_confchg(w->n[i].g, i == 4 ? &join : &loss), 0);
+	}
+	w->n[4].side = 0;
+	tell_quorum_of_side(w, 0, true);
+	views = w->n[2].views;
+	gw_deliver_all(w);
+	check_agreement(w, 0);
+	assert_int_equal(w->n[2].messages, has_quorum_alone);
+	assert_int_equal(w->n[2].views - views, has_quorum_alone ? 1 : 2);
+	for (unsigned i = 2; i <= 4; i++) {
+		assert_true(w->n[i].quorate);
+		gw_drop_node(w, i);
+	}
+	free(w);
+}
+
+static void a_member_that_has_lost_us_unseen_leaves_and_joins(void **state)
+{
+	part_unseen(false);
+}
+
+static void a_member_that_has_had_quorum_without_us_wins_an_unseen_split(void **state)
+{
+	part_unseen(true);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(members_agree_after_any_history),
 		cmocka_unit_test(quorate_side_wins_a_merge),
+		cmocka_unit_test(a_member_that_has_lost_us_unseen_leaves_and_joins),
+		cmocka_unit_test(a_member_that_has_had_quorum_without_us_wins_an_unseen_split),
 		cmocka_unit_test(words_of_a_given_up_state_are_dropped),
 		cmocka_unit_test(a_ring_that_lost_strangers_is_told),
 		cmocka_unit_test(quorum_waits_for_the_end_of_a_merge),

@@ -9,17 +9,15 @@
 # The agent sets
 #   programs       the names that the server's processes have in /proc/PID/comm
 #   stop_signals   two signals for the main process: the orderly one, and the one for when the time is up
-# It may set
-#   reopen         a function that makes the server reopen its logs
-#   stands_in      in `launch`: the server takes the place of the one that its package's unit runs
-# It defines
+#   reopen         optional: a function that makes the server reopen its logs
+# and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
 # If its type has several names, it lists them in $type_names, and defines has_our_data PID.
 # It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
 
-reopen='' stands_in=''
+reopen=
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
 
 # A server that was started under another name of its type is the resource, and keeps its folder until its stop.
@@ -116,7 +114,22 @@ recorded_main()
 
 record_main()
 {
-	read_process $main && mkdir -p "$run" && echo "$main $born" >"$run/main.pid" && record_unit
+	read_process $main && mkdir -p "$run" && echo "$main $born" >"$run/main.pid" && bar_package_unit && record_unit
+}
+
+# stand_in: the server that is launched takes the place of the one that its package's unit runs.
+stand_in()
+{
+	echo "$resources/${0##*/}-runs-as-cluster-service" >"$run/stands-in"
+}
+
+# That unit would end this server, or delete its pid file. By hawser-generator's drop-in, it does not start while this link leads
+# to a file: until the main process ends.
+bar_package_unit()
+{
+	{ IFS= read -r bar <"$run/stands-in"; } 2>/dev/null && [ "/proc/$main/fd/9" -ef "$run/mark" ] || return 0
+	ln -sfT "/proc/$main/root$run/mark" "$bar" || say warning "the package's unit is not kept from starting: check that /run has room"
+	return 0
 }
 
 # A server may have been started by systemctl. Its unit is recorded before rgmanager moves it into the resource's cgroup.
@@ -306,17 +319,8 @@ start()
 		[ $((rounds += 1)) -lt 40 ] && sleep 0.03 || sleep 0.2
 	done
 	rm -f "$run/starting"
-	[ -z "$stands_in" ] || bar_package_unit
 	[ -z "$reopen" ] || open_logs >"$run/logs"
 	watch_pid "$run/main.pid"
-}
-
-# The package's unit would end this server, or delete its pid file. By hawser-generator's drop-in, it does not start while this
-# link leads to a file: until the main process ends.
-bar_package_unit()
-{
-	ln -sfT "/proc/$main/root$run/mark" "$resources/${0##*/}-runs-as-cluster-service" ||
-		say warning "the package's unit is not kept from starting: check that /run has room"
 }
 
 # offer_reload: writes the command "reload" into the resource's folder, for a server that runs on a copy of its configuration.
@@ -471,23 +475,25 @@ answers_http()
 	return 1
 }
 
-# Prints the descriptor and the path of each file that the main process has open only for writing.
+# Prints DEVICE:INODE and the path of each file that the main process has open only for writing.
 open_logs()
 {
-	find "/proc/$main/fd/" -type l -perm 300 -lname '/*' -printf '%f %l\n' 2>/dev/null
+	{
+		find -L "/proc/$main/fd/" -maxdepth 1 -type f -printf '%f = %D:%i\n'
+		find "/proc/$main/fd/" -type l -perm 300 -printf '%f > %l\n'
+	} 2>/dev/null | awk '$2 == "=" { file[$1] = $3; next } $1 in file { sub(/^[0-9]+ >/, file[$1]); print }'
 }
 
-# logrotate asks the package's unit to reopen the logs, and that does not reach this server. A rotated log has got a suffix.
+# logrotate asks the package's unit to reopen the logs, and that does not reach this server. A rotated log has a new path.
 reopen_rotated_logs()
 {
 	logs=$(open_logs)
 	if [ -e "$run/logs" ] && printf '%s\n' "$logs" | awk 'FILENAME != "-" { before[$1] = $0; next }
-		$1 in before && $0 != before[$1] && index($0, before[$1]) == 1 { rotated = 1 } END { exit !rotated }' "$run/logs" -; then
+		$1 in before && $0 != before[$1] { rotated = 1 } END { exit !rotated }' "$run/logs" -; then
 		("$reopen") || { say warning "the server still writes to a rotated log, since it cannot be reloaded"; return; }
 		say notice "the server reopens its logs, which have been rotated"
-	else
-		printf '%s\n' "$logs" >"$run/logs"
 	fi
+	printf '%s\n' "$logs" >"$run/logs"
 }
 
 # For a server of several programs: fails with a reason unless the others run too.

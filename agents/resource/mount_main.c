@@ -401,22 +401,31 @@ static void evict_copy(void *ctx, const struct mount_entry *e, pid_t pid)
 			strerror(-error));
 }
 
+/* A chroot has mounts inside it, such as a shared copy of /dev. Their unmounts must not propagate to the originals. */
 static int evict_second_mount(const struct resource *r, const struct mount_entry *e, int sig)
 {
 	pid_t user;
+	int error;
 
-	/* An unmount by this name would hit the mount on top. */
+	/* Its name would lead to the mount on top. */
 	if (e != mount_table_top(&r->table, e->dir) || is_cluster_type(e->type))
 		return 0;
+	for (size_t i = 0; i < r->table.n; i++)
+		if (mount_path_below(r->table.entries[i].dir, e->dir) && is_resource(r, &r->table.entries[i]))
+			return 0;
 	user = mount_signal_users_of(e, sig);
-	if (user < 0)
-		return refuse("the users of %s cannot be listed: %s", e->dir, strerror(-user));
-	if (user)
+	if (user > 0) {
 		printf("process %s uses the second mount on %s, and is signalled\n", mount_process_text(user), e->dir);
-	else if (umount2(e->dir, UMOUNT_NOFOLLOW) == 0)
+		return 0;
+	}
+	if (user < 0)
+		error = user;
+	else
+		error = mount(NULL, e->dir, NULL, MS_REC | MS_SLAVE, NULL) < 0 ? -errno : mount_remove_foreign(getpid(), e);
+	if (error == 0)
 		printf("the second mount on %s is unmounted\n", e->dir);
 	else
-		printf("the second mount on %s cannot be unmounted: %m\n", e->dir);
+		printf("the second mount on %s cannot be unmounted: %s\n", e->dir, strerror(-error));
 	return 0;
 }
 

@@ -47,7 +47,10 @@ static const struct mount_entry *parent_of(const struct mount_entry *e)
 /* A mount also appears below the shared bind mounts of its parent, and its unmount ends those copies. */
 static bool may_be_copy(const struct mount_entry *e, const struct mount_entry *own)
 {
-	return e->parent != own->parent && parent_of(e)->dev == parent_of(own)->dev && !strcmp(e->root, own->root);
+	const struct mount_entry *from = parent_of(own), *to = parent_of(e);
+
+	return to != from && to->dev == from->dev && from->shared && (to->shared == from->shared || to->master) &&
+	       !strcmp(e->root, own->root);
 }
 
 enum clu_answer preflight_sole_mount(const char *mountpoint, char detail[CLU_PREFLIGHT_DETAIL_MAX])

@@ -44,9 +44,10 @@ static int parse(char *line, struct mount_entry *e)
 	e->dev = makedev(high, low);
 	e->root = next_field(&rest);
 	e->dir = next_field(&rest);
-	do
-		field = next_field(&rest);
-	while (field && strcmp(field, "-") != 0);
+	e->shared = e->master = 0;
+	while ((field = next_field(&rest)) && strcmp(field, "-") != 0)
+		if (sscanf(field, "shared:%u", &e->shared) != 1)
+			(void)sscanf(field, "master:%u", &e->master);
 	e->type = next_field(&rest);
 	e->source = next_field(&rest);
 	return e->source ? 0 : -EBADMSG;

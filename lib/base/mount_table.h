@@ -11,6 +11,7 @@
 struct mount_entry {
 	uint64_t id, parent;
 	dev_t dev;
+	unsigned shared, master; /* its peer group, and the one that propagates to it; 0: none */
 	const char *root; /* the folder of the file system that is mounted */
 	const char *dir, *type, *source;
 	char *line; /* holds the texts above */

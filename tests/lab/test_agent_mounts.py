@@ -133,7 +133,7 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
     a.do("start")
     sh(node, "mkdir /run/look; mount --bind %s /run/look" % at_a)
-    a.do("stop", 1, "is mounted on /run/look", **QUICK)
+    a.do("stop", 1, "is mounted on /run/look", OCF_RESKEY_force_unmount=0, **QUICK)
     a.do("start", 1, "is mounted on /run/look")
     sh(node, "cd /run/look; tail -f /dev/null & cd /; umount -l /run/look")
     a.do("stop", 1, "after a lazy unmount", **QUICK)
@@ -184,10 +184,14 @@ def test_force_unmount_reaches_a_second_mount_by_hand(node, disks):
     a.do("start")
     sh(node, "mkdir -p /run/backup /run/look")
     sh(node, "mount --bind -o ro {0} /run/backup; mount --bind {0} /run/look".format(at_a))
+    # A chroot, with a shared copy of a tree of the machine.
+    sh(node, "mkdir -p /run/tree /run/look/tree; mount -t tmpfs --make-shared tree /run/tree; mkdir /run/tree/pts")
+    sh(node, "mount -t tmpfs pts /run/tree/pts; mount --make-private /run/look; mount --rbind /run/tree /run/look/tree")
     sh(node, "ln -s /bin/sleep /run/reader; cd /run/backup; setsid -f /run/reader 1000 >/dev/null 2>&1")
     wait_for(lambda: node.pids_of("reader"), "the backup")
     a.do("stop", says="the second mount on /run/look is unmounted")
     assert not node.pids_of("reader") and not is_mounted(node, "/run/backup")
+    sh(node, "umount /run/tree/pts /run/tree")
     # A device that the cluster has not mounted is left alone.
     sh(node, "mount '/run/disk 1' /run/look")
     a.do("stop", 1, "is mounted on /run/look", **QUICK)

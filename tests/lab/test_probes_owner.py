@@ -22,18 +22,19 @@ def run_on_first(cluster, resources):
 
 
 @pytest.mark.parametrize("mount, place", [("--bind -o ro /var/my-data", "/var/backup"),
-                                          ("-t tmpfs none", "/var/my-data/tmp")])
+                                          ("-t tmpfs none", "/var/my-data/tmp"),
+                                          ("--rbind --make-rprivate /var", "/mnt/root")])
 def test_a_mount_that_would_fail_the_stop_keeps_the_service_in_place(cluster, mount, place):
     n1, n2 = run_on_first(cluster, DISK + IP + '<bind-mount name="b" source="/var/my-data" mountpoint="/var/view"/>')
     assert "No problems" in problems(n2)
-    sh(n1, "mkdir {0}; mount {1} {0}".format(place, mount))
+    sh(n1, "mkdir -p {0}; mount {1} {0}".format(place, mount))
     for command in ("-r s -m n2", "-r s", "-R s"):
         done = n2.run("clusvcadm", *command.split(), timeout=90)
         assert done.code and "a stop would fail" in done.err and "control: " + place in done.err, done
     assert "n1 could not stop s" in problems(n2)
     assert "service:s stays there" in sh(n2, "clusvcadm --drain n1")
     assert is_mounted(n1, "/var/my-data")
-    sh(n1, "umount " + place)
+    sh(n1, "umount -R " + place)
     assert "could not stop" not in problems(n2)
     cluster.wait_service("service:s", owner="n2")
 
@@ -58,6 +59,7 @@ def test_the_packages_unit_and_logrotate_do_the_server_no_harm(cluster, agent, u
     check = '<action name="monitor" depth="*" interval="1"/>'
     n1, _ = run_on_first(cluster, IP + '<%s name="web">%s</%s>' % (agent, check, agent))
     pid, log = n1.read(pid_file), "/var/log/%s/access.log" % unit
+    logs = "/run/hawser-resources/%s-web/logs" % agent
     assert n1.run("systemctl", "restart", unit).code
     assert pid and n1.read(pid_file) == pid
 
@@ -65,10 +67,18 @@ def test_the_packages_unit_and_logrotate_do_the_server_no_harm(cluster, agent, u
         n1.run("curl", "-s", "--noproxy", "*", "http://%s/after" % lab_conf.VIP)
         return "/after" in n1.read(log)
 
-    sh(n1, "mv {0} {0}.1; touch {0}".format(log))
-    wait_for(is_logged, "a request in the new log", timeout=90)
+    for count, old in enumerate((log + ".1", "/var/log/old"), 1):
+        sh(n1, "mv {0} {1}; touch {0}".format(log, old))
+        wait_for(is_logged, "a request in the new log", timeout=90)
+        wait_for(lambda: "%s %s\n" % (sh(n1, "stat -c %i " + log).strip(), log) in n1.read(logs), "the next check")
+        assert n1.log("rgmanager.log").count("reopens its logs") == count
     assert n1.read(pid_file) == pid
-    assert n1.log("rgmanager.log").count("reopens its logs") == 1
+
+    if agent == "nginx":
+        sh(n1, "/etc/init.d/nginx upgrade")
+        wait_for(lambda: n1.run("test", "-e", "/proc/" + pid.strip()).code, "the end of the old master")
+        wait_for(lambda: not n1.run("test", "-e", "/run/hawser-resources/nginx-runs-as-cluster-service").code,
+                 "the guard of the new master")
 
     sh(n1, "clusvcadm -d s; systemctl start " + unit)
     assert is_active(n1, unit)

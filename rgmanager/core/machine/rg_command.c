@@ -198,8 +198,9 @@ static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target
 	if (!o || o == rg_obstacle_at(s, target, RG_START_HAS_FAILED) ||
 		(force && o->kind != RG_ACTIVE_THERE && o->kind != RG_SHARED_ADDRESS))
 		return RG_ESUCCESS;
-	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.530s%s", rg_node_name(rg, o->kind == RG_TIED ? s->owner : target),
-		o->why, o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");
+	snprintf(text, RG_WHY_MAX, "it %s on %.30s: %.530s%s", o->kind == RG_TIED ? "stays" : "would fail",
+		rg_node_name(rg, o->kind == RG_TIED ? s->owner : target), o->why,
+		o->kind == RG_ACTIVE_THERE || o->kind == RG_SHARED_ADDRESS ? "" : "; --force tries it");
 	*why = text;
 	return RG_EDOMAIN;
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The agent of a replicated PostgreSQL service. It is the only program that needs libpq.
 PGA_CORE = agents/postgres/core/pga_core.h agents/postgres/core/pga_commits.c agents/postgres/core/pga_history.c \
-	agents/postgres/core/pga_text.c lib/core/clu_buf.c
+	agents/postgres/core/pga_rules.c agents/postgres/core/pga_text.c lib/core/clu_buf.c
 hawserlibexec_PROGRAMS += hawser-pgreplica
 hawser_pgreplica_SOURCES = $(PGA_CORE) agents/postgres/pga.h agents/postgres/pga_archive.c agents/postgres/pga_clone.c \
 	agents/postgres/pga_conf.c agents/postgres/pga_copy.c agents/postgres/pga_demote.c agents/postgres/pga_files.c \

@@ -70,11 +70,11 @@ static const char role_rights[] =
 #define GRANT_COMPARISON \
 	"GRANT pg_read_all_settings TO hawser_replication; GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO hawser_replication"
 
-/* Without the options, which may hold a secret. The rules for replication, and for these two nodes, differ by design. */
+/* As struct pga_rule: without the options, which may hold a secret. The rules for replication differ by design. */
 static const char client_rules[] =
-	"SELECT concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method), "
-	"line_number FROM pg_hba_file_rules() WHERE error IS NULL AND auth_method <> 'reject' AND database <> '{replication}' "
-	"AND user_name <> '{hawser_replication}' AND (address IN (host(inet_client_addr()), host(inet_server_addr()))) IS NOT TRUE";
+	"SELECT type, array_to_string(database, ','), array_to_string(user_name, ','), coalesce(address, ''), "
+	"coalesce(netmask, ''), auth_method, line_number FROM pg_hba_file_rules() "
+	"WHERE error IS NULL AND auth_method <> 'reject' AND database <> '{replication}' AND user_name <> '{hawser_replication}'";
 
 /*
  * The first rule that matches must admit the copy at each address that the query %s returns. A rule with a host name, a group,
@@ -141,6 +141,20 @@ static bool compare_settings(struct pga_session *own, struct pga_session *primar
 	return true;
 }
 
+static struct pga_rule rule_in(const struct pga_session *s, int row)
+{
+	return (struct pga_rule){ pga_value(s, row, 0), pga_value(s, row, 1), pga_value(s, row, 2), pga_value(s, row, 3),
+		pga_value(s, row, 4), pga_value(s, row, 5) };
+}
+
+static bool has_rule(const struct pga_session *s, struct pga_rule wanted)
+{
+	for (int row = 0; row < pga_rows(s); row++)
+		if (pga_rule_covers(rule_in(s, row), wanted))
+			return true;
+	return false;
+}
+
 static bool compare_client_rules(struct pga_session *own, struct pga_session *primary, struct clu_buf *ret)
 {
 	if (!pga_holds(primary, "has_function_privilege('pg_hba_file_rules()', 'EXECUTE')") ||
@@ -149,11 +163,11 @@ static bool compare_client_rules(struct pga_session *own, struct pga_session *pr
 	if (!pga_ask(own, client_rules) || !pga_ask(primary, client_rules))
 		return false;
 	for (int row = 0; row < pga_rows(primary); row++) {
-		if (row_of(own, pga_value(primary, row, 0)) >= 0)
+		if (has_rule(own, rule_in(primary, row)))
 			continue;
 		clu_buf_printf(ret, "warning: pg_hba.conf lacks the rule in line %s of the primary's, so a failover can lock clients out: "
-				    "copy it and reload, or list hba_file in hawser.may_differ\n",
-			pga_value(primary, row, 1));
+				    "add that line here and reload, or list hba_file in hawser.may_differ\n",
+			pga_value(primary, row, 6));
 		break;
 	}
 	return true;

@@ -15,7 +15,7 @@ def test_a_client_that_only_the_primary_admits_is_named(pair):
     primary, standby = pair
     # Release 1.0 has made the role without this right.
     primary.sql("REVOKE EXECUTE ON FUNCTION pg_hba_file_rules() FROM hawser_replication")
-    sh(primary.node, "echo host shop app 192.0.2.0/24 scram-sha-256 >>" + RULES)
+    sh(primary.node, "echo host shop app 10.77.0.2/32 scram-sha-256 >>" + RULES)
     assert "warning" not in standby.compares(primary) + primary.do("position")
     line = primary.node.read(RULES).count("\n")
     assert "lacks the rule in line %d of the primary's" % line in standby.compares(primary)
@@ -27,7 +27,7 @@ def test_a_client_that_only_the_primary_admits_is_named(pair):
     standby.sql("SELECT pg_reload_conf()")
     wait_for(lambda: "lacks the rule" in standby.compares(primary), "the warning")
 
-    sh(standby.node, "printf 'host shop app 192.0.2.0/24 scram-sha-256\\nhost shop report all md5\\n' >>" + RULES)
+    sh(standby.node, "printf 'host all app 10.0.0.0/8 scram-sha-256\\nhost shop report all md5\\n' >>" + RULES)
     assert "warning" not in standby.compares(primary)
 
 

@@ -561,7 +561,7 @@ def test_rules_that_would_refuse_the_other_copy_are_named(pair, lines, admits):
             remedy = re.search('pg_hba.conf would refuse another copy: begin it with "(.*)"', ask())
             assert bool(remedy) != admits
             copy.node.run("tee", rules, text=(remedy[1] + "\n" if remedy else "") + text, check=True)
-            assert "warning" not in ask()
+            assert "warning" not in ask().replace("warning: pg_hba.conf lacks the rule", "")  # of the clients
         finally:
             copy.node.run("tee", rules, text=sound, check=True)
 

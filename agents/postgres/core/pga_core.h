@@ -145,4 +145,11 @@ void pga_mark_stalled(const struct pga_primary *before, struct pga_primary *now)
 uint64_t pga_lag_allowance(const struct pga_policy *p, const struct pga_primary *seen); /* commits up to here may end */
 bool pga_is_hung(const struct pga_vitals *v);
 
+/* A line of pg_hba.conf. Lists have commas; what a line lacks is "". */
+struct pga_rule {
+	const char *type, *databases, *users, *address, *netmask, *method;
+};
+
+bool pga_rule_covers(struct pga_rule own, struct pga_rule other); /* it admits each client of `other` in the same way */
+
 #endif

@@ -240,6 +240,31 @@ static void a_replay_stalls_only_when_it_sleeps_at_one_segment(void **state)
 	assert_true(pga_replay_stalls(&r, "postgres: startup waiting for 000000020000000100000000", true));
 }
 
+static void a_wider_rule_covers_a_client(void **state)
+{
+	const struct pga_rule client = { "hostssl", "shop,mail", "app", "192.0.2.64", "255.255.255.192", "md5" };
+	const struct pga_rule local = { "local", "all", "postgres", "", "", "peer" };
+	const struct {
+		struct pga_rule own;
+		bool covers;
+	} cases[] = {
+		{ client, true },
+		{ { "host", "all", "web,app", "192.0.2.0", "255.255.255.0", "md5" }, true },
+		{ { "host", "mail,shop", "all", "all", "", "md5" }, true },
+		{ { "hostnossl", "all", "all", "all", "", "md5" }, false },
+		{ { "host", "shop,mailbox", "all", "all", "", "md5" }, false },
+		{ { "host", "all", "all", "all", "", "cert" }, false },
+		{ { "host", "all", "all", "192.0.2.64", "255.255.255.255", "md5" }, false },
+		{ { "host", "all", "all", "192.0.2.0", "255.255.255.192", "md5" }, false },
+		{ { "host", "all", "all", "::", "::", "md5" }, false },
+		{ local, false },
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		assert_int_equal(pga_rule_covers(cases[i].own, client), cases[i].covers);
+	assert_true(pga_rule_covers(local, local));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -259,6 +284,7 @@ int main(void)
 		cmocka_unit_test(a_slow_standby_is_not_stalled),
 		cmocka_unit_test(the_allowance_follows_the_slowest_standby),
 		cmocka_unit_test(a_busy_primary_does_not_hang),
+		cmocka_unit_test(a_wider_rule_covers_a_client),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -37,19 +37,34 @@ static int enter(pid_t pid)
 }
 
 /* A path may lead to another mount, which hides this one. An unmount of the root would only make it read-only. */
-static int unmount(const struct mount_entry *e, int flags)
+static bool is_reachable(const struct mount_entry *e)
 {
 	struct statx st;
 
 	if (!strcmp(e->dir, "/"))
-		return -EPERM;
-	if (statx(AT_FDCWD, e->dir, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT | AT_SYMLINK_NOFOLLOW, STATX_MNT_ID, &st) < 0) {
-		/* A file system that has shut down after an I/O error fails statx(). */
-		if (errno != EIO)
+		return false;
+	/* A file system that has shut down after an I/O error fails statx(). */
+	if (statx(AT_FDCWD, e->dir, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT | AT_SYMLINK_NOFOLLOW, STATX_MNT_ID, &st) < 0)
+		return errno == EIO;
+	return st.stx_mnt_id == e->id;
+}
+
+int mount_stop_propagation(const struct mount_table *t, const struct mount_entry *e)
+{
+	for (size_t i = 0; i < t->n; i++) {
+		if (t->entries[i].parent != e->id || !mount_path_below(t->entries[i].dir, e->dir))
+			continue;
+		if (!is_reachable(e))
 			return -EPERM;
-	} else if (st.stx_mnt_id != e->id) {
-		return -EPERM;
+		return mount(NULL, e->dir, NULL, MS_REC | MS_SLAVE, NULL) < 0 ? -errno : 0;
 	}
+	return 0;
+}
+
+static int unmount(const struct mount_entry *e, int flags)
+{
+	if (!is_reachable(e))
+		return -EPERM;
 	if (umount2(e->dir, flags | UMOUNT_NOFOLLOW) == 0)
 		return 0;
 	return errno == EINVAL ? -EPERM : -errno;
@@ -60,6 +75,8 @@ static int unmount_in(pid_t pid, const struct mount_table *t, const struct mount
 {
 	int r = enter(pid);
 
+	if (r == 0)
+		r = mount_stop_propagation(t, e);
 	for (size_t i = t->n; r == 0 && i-- > 0;)
 		if (t->entries[i].parent == e->id && t->entries[i].id != e->id)
 			r = unmount(&t->entries[i], t->entries[i].dev == e->dev ? 0 : MNT_DETACH);

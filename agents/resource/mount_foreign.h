@@ -6,6 +6,12 @@
 #include "mount_table.h"
 
 /*
+ * An unmount inside a shared copy of a tree, such as a chroot's /dev, also unmounts the original. This prevents that for all that
+ * is mounted inside e, an entry of the caller's table t. 0; -EPERM: no path leads to e; another negative errno.
+ */
+int mount_stop_propagation(const struct mount_table *t, const struct mount_entry *e);
+
+/*
  * Unmounts e, an entry of pid's mount table, and detaches what is mounted inside it. 0, also if it is gone;
  * -EBUSY: it is in use; -EPERM: the kernel has locked it to a user namespace, or no path leads to it; another negative errno.
  */

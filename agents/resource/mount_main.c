@@ -7,6 +7,7 @@
  *   vacant   0: SOURCE may be mounted on DIR; 1: another mount, or a server that works in DIR, is in the way
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
+ *   isolate  keeps unmounts inside those from propagating
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
  *   copies-term, copies-kill
  *            unmounts the device wherever no resource has it, and signals the processes that prevent it; prints what it has done
@@ -314,6 +315,19 @@ static int inside(const struct resource *r)
 	return 0;
 }
 
+static int isolate(const struct resource *r)
+{
+	for (size_t i = 0; i < r->table.n; i++) {
+		const struct mount_entry *e = &r->table.entries[i];
+		int error = mount_path_below(e->dir, r->dir) ? mount_stop_propagation(&r->table, e) : 0;
+
+		/* An unmount by name does not reach a hidden mount either. */
+		if (error < 0 && error != -EPERM)
+			return refuse("an unmount in %s could propagate to other places (%s): unmount it", e->dir, strerror(-error));
+	}
+	return 0;
+}
+
 static int signal_users(const struct resource *r, int sig)
 {
 	const struct mount_entry *own = own_mount(r);
@@ -401,7 +415,6 @@ static void evict_copy(void *ctx, const struct mount_entry *e, pid_t pid)
 			strerror(-error));
 }
 
-/* A chroot has mounts inside it, such as a shared copy of /dev. Their unmounts must not propagate to the originals. */
 static int evict_second_mount(const struct resource *r, const struct mount_entry *e, int sig)
 {
 	pid_t user;
@@ -418,10 +431,7 @@ static int evict_second_mount(const struct resource *r, const struct mount_entry
 		printf("process %s uses the second mount on %s, and is signalled\n", mount_process_text(user), e->dir);
 		return 0;
 	}
-	if (user < 0)
-		error = user;
-	else
-		error = mount(NULL, e->dir, NULL, MS_REC | MS_SLAVE, NULL) < 0 ? -errno : mount_remove_foreign(getpid(), e);
+	error = user < 0 ? user : mount_remove_foreign(getpid(), e);
 	if (error == 0)
 		printf("the second mount on %s is unmounted\n", e->dir);
 	else
@@ -501,6 +511,8 @@ static int run(const char *verb, const struct resource *r)
 		return record(r);
 	if (!strcmp(verb, "inside"))
 		return inside(r);
+	if (!strcmp(verb, "isolate"))
+		return isolate(r);
 	if (!strcmp(verb, "users"))
 		return signal_users(r, 0);
 	if (!strcmp(verb, "term"))
@@ -534,7 +546,7 @@ int main(int argc, char **argv)
 	if (argc == 4 && !strcmp(argv[1], "option"))
 		return check_option(argv[2], argv[3]);
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
-		fputs("usage: hawser-mounts find|vacant|unwritten|record|inside|users|term|kill|copies-term|copies-kill|unused "
+		fputs("usage: hawser-mounts find|vacant|unwritten|record|inside|isolate|users|term|kill|copies-term|copies-kill|unused "
 		      "SOURCE DIR RECORD\n",
 			stderr);
 		return 2;

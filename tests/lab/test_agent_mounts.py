@@ -198,6 +198,21 @@ def test_force_unmount_reaches_a_second_mount_by_hand(node, disks):
     sh(node, "umount /run/look")
 
 
+@pytest.mark.parametrize("container", ["env", "unshare -m --propagation slave", "unshare -m --propagation unchanged"])
+def test_force_unmount_of_a_chroot_leaves_the_machines_own_mounts(node, disks, container):
+    # Under systemd all mounts are shared. /run/top/dev stands for /dev.
+    sh(node, "mkdir /run/top; mount -t tmpfs --make-shared top /run/top; cd /run/top; mkdir dev; mount -t tmpfs dev dev")
+    sh(node, "cd /run/top/dev; mkdir shm; mount -t tmpfs shm shm; touch shm/ring")
+    disk = Resource(node, "fs", "a", dict(device=disks["a"][0], mountpoint="/run/top/data", force_unmount="1"))
+    disk.do("start")
+    sh(node, "mkdir -p /run/top/data/dev; mount --rbind /run/top/dev /run/top/data/dev")
+    sh(node, "cd /; ln -s /bin/sleep /run/idle; setsid -f %s /run/idle 1000 >/dev/null 2>&1" % container)
+    wait_for(lambda: node.pids_of("idle"), "the container")
+    disk.stop_twice()
+    assert not sh(node, "grep -l ' /run/top/data' /proc/[0-9]*/mountinfo || :")
+    sh(node, "ls /run/top/dev/shm/ring /proc/$(pidof idle)/root/run/top/dev/shm/ring")
+
+
 def test_two_resources_share_a_device_only_if_rgmanager_says_so(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a")
     twin = Resource(node, "fs", "twin", dict(device="/run/disk 1", mountpoint="/run/twin"))

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from hawserlab import lab_postgres, wait_for
-from hawserlife import life_admin, life_faults, life_file, life_run
+from hawserlife import life_admin, life_faults, life_file, life_run, life_updates
 from hawserlife.life_story import Shape, Step
 
 pytestmark = pytest.mark.needs("rgmanager", "lvsd", "lib/systemd/system/hawser.target")
@@ -86,6 +86,17 @@ def test_rules_3_and_5_a_firewall_that_no_tool_knows(life, play, monkeypatch):
     for node in life.site.members:
         node.run("nft", "delete table ip harm", check=True)
     assert [text.split(":")[0] for text in found] == ["rule 5, no problem shown", "rule 3, service down"]
+
+
+def test_rule_5_goes_by_an_update_that_was_agreed_although_its_tool_died(life, play):
+    def harm(admin):
+        replace_tool(admin, "ccs_tool", '[ $1 = update ] && $real "$@" && kill -9 $$ || exec $real "$@"')
+        admin.quiet = False
+        life_updates.edit(admin, "remove", "rm/service[@name='lvs']")
+        wait_for(lambda: "lvs" in life.silent(3), "the router's end")
+        assert life.wanted(["lvs", "app"]) == ["app"]
+
+    assert play(harm) == []
 
 
 def test_rule_6_a_standby_with_a_firewall_that_no_tool_knows(play, monkeypatch):

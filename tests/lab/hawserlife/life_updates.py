@@ -124,6 +124,12 @@ def send(admin: Admin, conf: Element) -> bool:
             return True
         if admin.quiet:
             admin.mistaken, admin.judge.untied = before
+            return False
+        # A fault may have ended the tool after the cluster had agreed.
+        for other in admin.running():
+            if other is not admin.drafter and content(other.read(CLUSTER_CONF)) == content(life_file.text_of(conf)):
+                admin.read_conf(other)
+                break
     return False
 
 

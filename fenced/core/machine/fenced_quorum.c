@@ -46,6 +46,8 @@ void fdom_on_quorum(struct fdom *d, const struct clu_quorum *q)
 		fdom_absent_lost(d, orderly ? q->ring.seq : former);
 		fdom_arbiter_lost(d);
 	}
+	if (q->quorate && !grew && former != q->ring.seq)
+		fdom_outage_ring(d);
 	if (!gained)
 		return;
 	fdom_absent_gained(d);

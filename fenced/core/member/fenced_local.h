@@ -138,7 +138,7 @@ struct fdom_self_report {
 /* fenced_outage.c */
 struct fdom_outage {
 	uint64_t since_ms; /* most nodes are silent; 0: they are not */
-	uint64_t until_ms; /* a loss before then comes from that silence */
+	uint64_t until_ms; /* a loss before then comes from an outage */
 };
 
 struct fdom_join {

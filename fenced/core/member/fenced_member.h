@@ -81,6 +81,7 @@ uint32_t fdom_pair_first(const struct fdom *d); /* for the news */
 
 /* fenced_outage.c */
 void fdom_outage_ended(struct fdom *d); /* the lost nodes get time to return */
+void fdom_outage_ring(struct fdom *d); /* a new ring has quorum, and no node has joined it */
 void fdom_outage_silence(struct fdom *d, bool most); /* whether most members are silent now */
 void fdom_outage_lost(struct fdom *d, const struct fdom_node *n); /* n has become a victim */
 

@@ -15,6 +15,31 @@ void fdom_outage_ended(struct fdom *d)
 			n->local->v.outage_ms = d->now_ms + RETURN_MS;
 }
 
+/* corosync's news of a loss may come after the evidence. */
+static void expect_losses(struct fdom *d)
+{
+	d->local.outage.until_ms = d->now_ms + 3 * (uint64_t)d->local.pair.token_ms;
+}
+
+static bool needs_arbiter(const struct fdom *d)
+{
+	const struct fdom_voters *all = &d->local.lease.voters;
+	uint32_t votes = 0;
+
+	for (unsigned i = 0; i < all->n; i++)
+		votes += fdom_is_up(d, all->of[i].nodeid) ? all->of[i].votes : 0;
+	return all->arbiter && 2 * votes <= all->votes;
+}
+
+/* corosync keeps the former quorum while a new ring waits for qnetd. So a half that was cut off itself may never lose it. */
+void fdom_outage_ring(struct fdom *d)
+{
+	if (!needs_arbiter(d) || d->now_ms >= d->local.pair.unplugged_until_ms)
+		return;
+	fdom_outage_ended(d);
+	expect_losses(d);
+}
+
 static bool has_lasted(const struct fdom *d)
 {
 	return d->local.outage.since_ms && d->now_ms >= d->local.outage.since_ms + SILENCE_MS;
@@ -30,7 +55,7 @@ void fdom_outage_silence(struct fdom *d, bool most)
 		return;
 	}
 	if (has_lasted(d))
-		o->until_ms = d->now_ms + 3 * (uint64_t)d->local.pair.token_ms;
+		expect_losses(d);
 	o->since_ms = 0;
 }
 

@@ -86,7 +86,7 @@ void clu_group_reset(struct clu_group *g, uint64_t incarnation)
 	g->incarnation = incarnation;
 	g->number = g->repeated = g->branch = g->tag = g->snap_id = g->last_snap = 0;
 	g->round = g->waiting = g->core_has_state = false;
-	g->quorate_seq = g->told_seq = 0;
+	g->quorate_seq = g->told_seq = g->history.ring_seq = 0;
 	g->n_quorate_nodes = 0;
 }
 
@@ -110,6 +110,8 @@ int clu_group_receive(struct clu_group *g, uint32_t from, const void *data, size
 		g->bad++;
 		return 0;
 	}
+	if (f->kind == HAWSER__GROUP_KIND__GROUP_CORE || f->kind == HAWSER__GROUP_KIND__GROUP_SNAPSHOT)
+		g->history.now = group_mix(group_mix(g->history.now, from), f->seq);
 	r = clu_frag_take(&p->in, f, &whole, &whole_len);
 	if (r == -EBADMSG || r == -EMSGSIZE) {
 		g->bad++;
@@ -118,6 +120,9 @@ int clu_group_receive(struct clu_group *g, uint32_t from, const void *data, size
 		switch (f->kind) {
 		case HAWSER__GROUP_KIND__GROUP_HELLO:
 			r = group_on_hello(g, p, whole, whole_len);
+			break;
+		case HAWSER__GROUP_KIND__GROUP_HISTORY:
+			r = group_on_history(g, p, whole, whole_len);
 			break;
 		case HAWSER__GROUP_KIND__GROUP_SNAPSHOT:
 			r = group_on_snapshot(g, from, f->tag, whole, whole_len);
@@ -152,12 +157,19 @@ int clu_group_receive(struct clu_group *g, uint32_t from, const void *data, size
 
 /* ---- views ---- */
 
-/* Members without state are left alone with nobody who could give it: they begin anew. */
-static void start_over(struct clu_group *g)
+void group_stop_waiting(struct clu_group *g)
 {
 	group_kept_drop(g);
-	g->branch = g->tag = g->snap_id = 0;
+	g->snap_id = 0;
 	g->waiting = false;
+}
+
+/* Members without state are left alone with nobody who could give it: they begin anew, and their past quorum counts no more. */
+static void start_over(struct clu_group *g)
+{
+	group_stop_waiting(g);
+	g->branch = g->tag = g->quorate_seq = 0;
+	g->n_quorate_nodes = 0;
 	for (unsigned i = 0; i < g->n_peers; i++)
 		g->peers[i].admitted = g->peers[i].synced = false;
 }

@@ -32,7 +32,9 @@
  * - Unseen loss. corosync reports a loss only when a synchronisation completes. So one
  *   side of a split may lose the other, which sees neither that nor the merge. That side
  *   learns it from a member's HELLO with another branch, and answers. If it wins, its
- *   core sees the member leave and join at the admission.
+ *   core sees the member leave and join at the admission. If neither side has seen the
+ *   split, they may still have got different messages. So in each new ring the members
+ *   compare a digest of what they have got, and different digests make different branches.
  * - Fragments. Messages above the limit of the transport are cut; pieces that a
  *   view interrupted are sent again by their sender from the start, and half
  *   messages are dropped by all, so a message is delivered to all or to none.
@@ -92,6 +94,9 @@ int clu_group_confchg(struct clu_group *g, const struct clu_group_change *c);
  * like quorum of after it.
  */
 int clu_group_ring(struct clu_group *g, const struct clu_ring *ring);
+
+/* The transport is on a new ring, also one with the same nodes; called behind all other news of that ring. */
+int clu_group_compare(struct clu_group *g, const struct clu_ring *ring);
 
 /* One transport message from the total order. Malformed bytes are counted and ignored. */
 int clu_group_receive(struct clu_group *g, uint32_t from, const void *data, size_t len);

@@ -120,7 +120,7 @@ int group_give_snapshot(struct clu_group *g)
 	return r;
 }
 
-/* ---- a loss that only the other side has seen ---- */
+/* ---- a loss that one side has not seen, or neither ---- */
 
 /* COMPAT: a member of release 1.0.0 does not answer, goes on counting the other side, and computes branches in its own way. */
 bool group_all_reopen(const struct clu_group *g)
@@ -136,10 +136,25 @@ bool group_has_parted(const struct clu_group *g, const struct peer *p)
 	return p->admitted && p->branch != g->branch && group_all_reopen(g);
 }
 
+/* The core gets the quorum once more when the merge is settled, as after any other. */
+static void hold_quorum(struct clu_group *g)
+{
+	if (!g->held && g->quorum.quorate) {
+		g->held = true;
+		g->quorum.lost = false;
+	}
+}
+
+static int begin_round(struct clu_group *g)
+{
+	g->round = true;
+	group_renumber(g);
+	return group_send_hello(g);
+}
+
 /*
  * All of our branch get this HELLO at the same point, and begin a round. If it is only late, that round admits nobody.
  * We cannot have had a quorum of our own since the sender has had one without us: ours was that of the merged ring.
- * The core gets the quorum once more when the merge is settled, as after any other.
  */
 static int answer_parted(struct clu_group *g, const Hawser__GroupHello *h)
 {
@@ -149,15 +164,50 @@ static int answer_parted(struct clu_group *g, const Hawser__GroupHello *h)
 		has_us |= h->quorate_nodes[i] == g->nodeid;
 	if (!has_us)
 		g->quorate_seq = 0;
-	if (!g->held && g->quorum.quorate) {
-		g->held = true;
-		g->quorum.lost = false;
-	}
-	if (g->round)
+	hold_quorum(g);
+	return g->round ? 0 : begin_round(g);
+}
+
+/* An open round begins anew: one side may have missed a HELLO, and an admission must not overtake the digests. */
+int clu_group_compare(struct clu_group *g, const struct clu_ring *ring)
+{
+	Hawser__GroupHistory h = HAWSER__GROUP_HISTORY__INIT;
+	uint8_t bytes[32];
+	int r;
+
+	/* COMPAT: a process of release 1.0.0 compares nothing, and could end the round with the former numbers. */
+	for (const struct peer *p = g->peers; p < g->peers + g->n_peers; p++)
+		if ((p->admitted || p->number) && !p->reopens)
+			return 0;
+	r = g->round ? begin_round(g) : 0;
+	if (r < 0 || !g->tag)
+		return r;
+	h.ring_seq = g->history.ring_seq = ring->seq;
+	h.digest = g->history.at_ring = group_mix(g->branch, g->history.now);
+	return clu_frag_send(g->out, HAWSER__GROUP_KIND__GROUP_HISTORY, 0, bytes, hawser__group_history__pack(&h, bytes), true);
+}
+
+/*
+ * All members with our history get the first other digest at the same point, and go to a branch of their own there.
+ * A member's digest precedes its later HELLOs, so the round that follows cannot end before each side has done that.
+ */
+int group_on_history(struct clu_group *g, const struct peer *p, const void *data, size_t len)
+{
+	Hawser__GroupHistory *h = hawser__group_history__unpack(NULL, len, data);
+	bool differs;
+
+	if (!h) {
+		g->bad++;
 		return 0;
-	g->round = true;
-	group_renumber(g);
-	return group_send_hello(g);
+	}
+	differs = p->admitted && g->tag && h->ring_seq && h->ring_seq == g->history.ring_seq && h->digest != g->history.at_ring;
+	hawser__group_history__free_unpacked(h, NULL);
+	if (!differs)
+		return 0;
+	g->history.ring_seq = 0;
+	g->branch = group_non_zero(group_mix(g->branch, g->history.at_ring));
+	hold_quorum(g);
+	return begin_round(g);
 }
 
 static int tell_parted(struct clu_group *g)
@@ -182,6 +232,15 @@ struct branch_count {
 	uint32_t weight, lowest;
 };
 
+/* After an unseen loss, all members of a branch may be waiting for a snapshot of the other side. */
+static bool has_state(const struct clu_group *g, uint64_t branch)
+{
+	for (const struct peer *p = g->peers; p < g->peers + g->n_peers; p++)
+		if (p->branch == branch && !p->snap_wait)
+			return true;
+	return false;
+}
+
 /* Which side of a merge keeps its state (see clu_group.h, "Merge"); 0 when nobody has state. */
 static uint64_t winning_branch(const struct clu_group *g)
 {
@@ -192,7 +251,7 @@ static uint64_t winning_branch(const struct clu_group *g)
 		const struct peer *p = &g->peers[i];
 		unsigned k = 0;
 
-		if (p->branch == 0 || p->refused)
+		if (p->branch == 0 || p->refused || !has_state(g, p->branch))
 			continue;
 		while (k < n && c[k].branch != p->branch)
 			k++;
@@ -320,7 +379,9 @@ static int admit(struct clu_group *g)
 	}
 	if (n_joined == 0)
 		return 0;
+	g->history.now = 0;
 	if (winner == 0) {
+		group_stop_waiting(g);
 		g->branch = id;
 		g->tag = id;
 		if (g->core_has_state)

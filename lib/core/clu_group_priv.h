@@ -65,6 +65,10 @@ struct clu_group {
 	bool round;
 
 	uint64_t branch;		/* 0: no state */
+	struct {
+		uint64_t now;		/* digest of the pieces of messages and snapshots since the last admission */
+		uint64_t ring_seq, at_ring;	/* what we have sent in that ring; seq 0: nothing is to be compared */
+	} history;
 	uint64_t tag;			/* own admission */
 	uint64_t snap_id;		/* snapshot that is under way to unsynced members, 0: none */
 	uint64_t last_snap;		/* id of the last snapshot that was delivered */
@@ -93,6 +97,7 @@ static inline uint64_t group_non_zero(uint64_t h)
 
 /* clu_group.c */
 struct peer *group_peer_find(struct clu_group *g, uint32_t nodeid);	/* NULL: not present */
+void group_stop_waiting(struct clu_group *g);	/* no snapshot will come */
 void group_renumber(struct clu_group *g);	/* no HELLO of before counts any more */
 
 /* clu_group_tell.c: what the core hears. */
@@ -111,6 +116,7 @@ bool group_has_parted(const struct clu_group *g, const struct peer *p);	/* a mem
 int group_flush_before(struct clu_group *g);
 int group_give_snapshot(struct clu_group *g);
 int group_on_hello(struct clu_group *g, struct peer *p, const void *data, size_t len);
+int group_on_history(struct clu_group *g, const struct peer *p, const void *data, size_t len);
 int group_on_snapshot(struct clu_group *g, uint32_t from, uint64_t id, const void *data, size_t len);
 
 #endif

@@ -257,6 +257,8 @@ static void on_totem_confchg(cpg_handle_t handle, struct cpg_ring_id ring, uint3
 	release(s);
 	if (lost && s->group && !s->ended)
 		(void)group_failed(s, clu_group_ring(s->group, &s->cpg.ring));
+	if (s->group && !s->ended)
+		(void)group_failed(s, clu_group_compare(s->group, &s->cpg.ring));
 }
 
 void clu_shell_cpg_drain(struct clu_shell *s)

@@ -159,7 +159,7 @@ static void form(struct sim_world *w, sim_nodes mask)
 		if (mask & SIM_BIT(i))
 			w->node[i].cursor = 0;
 	for (unsigned g = 0; g < SIM_NDAEMONS; g++) {
-		sim_nodes in[SIM_MAX_NODES];
+		sim_nodes in[SIM_MAX_NODES], in_any = 0;
 
 		/* Who is in the group on each side, before anybody is told. */
 		for (unsigned k = 0; k < n_old; k++) {
@@ -167,6 +167,7 @@ static void form(struct sim_world *w, sim_nodes mask)
 			for (unsigned i = 1; i <= w->n_nodes; i++)
 				if (sub[k] & SIM_BIT(i))
 					in[k] |= w->node[i].seen[g] & sub[k];
+			in_any |= in[k];
 		}
 		for (unsigned k = 0; k < n_old; k++)
 			for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -179,6 +180,9 @@ static void form(struct sim_world *w, sim_nodes mask)
 						CLU_LEFT_NODE);
 				if (sub[k] & SIM_BIT(i) && lost[k])
 					tell_ring(n, (enum sim_daemon_kind)g);
+				/* A process has ended on the other side of an unseen split. */
+				if (sub[k] & SIM_BIT(i) && w->unseen_losses && n->seen[g] & ~in_any)
+					sim_ring_tell_change(w, n, (enum sim_daemon_kind)g, 0, n->seen[g] & ~in_any, CLU_LEFT_PROCESS);
 			}
 		for (unsigned i = 1; i <= w->n_nodes; i++) {
 			struct sim_node *n = &w->node[i];
@@ -196,6 +200,9 @@ static void form(struct sim_world *w, sim_nodes mask)
 		if (!(mask & SIM_BIT(i)))
 			continue;
 		n->told_ring = ring->id;
+		for (unsigned g = 0; g < SIM_NDAEMONS; g++)
+			if (n->d[g].up && n->d[g].in_group)
+				sim_group_compare(&n->d[g], &(struct clu_ring){ 1, ring->id });
 		sim_news_merged(w, n);
 		sim_ring_pump(w, n);
 		for (unsigned g = 0; g < SIM_NDAEMONS; g++)

@@ -10,7 +10,7 @@
 
 #define MS 1000u
 
-enum input_kind { INPUT_CHANGE, INPUT_MESSAGE, INPUT_RING };
+enum input_kind { INPUT_CHANGE, INPUT_MESSAGE, INPUT_RING, INPUT_COMPARE };
 
 struct sim_input {
 	struct sim_input *next;
@@ -76,6 +76,14 @@ void sim_group_ring(struct sim_daemon *d, const struct clu_ring *ring)
 		abort();
 }
 
+void sim_group_compare(struct sim_daemon *d, const struct clu_ring *ring)
+{
+	if (d->hung)
+		input_add(d, INPUT_COMPARE, NULL, 0)->ring = *ring;
+	else if (clu_group_compare(d->group, ring) < 0)
+		abort();
+}
+
 void sim_hang_drop(struct sim_daemon *d)
 {
 	while (d->inputs) {
@@ -101,8 +109,10 @@ static void hand_on(struct sim_daemon *d, const struct sim_input *in)
 		sim_group_confchg(d, &c);
 	else if (in->kind == INPUT_MESSAGE)
 		sim_group_receive(d, in->from, in->data, in->len);
-	else
+	else if (in->kind == INPUT_RING)
 		sim_group_ring(d, &in->ring);
+	else
+		sim_group_compare(d, &in->ring);
 }
 
 /* The messages that are left are of the present ring, and so is the news of quorum. */

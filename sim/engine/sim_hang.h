@@ -12,6 +12,7 @@
 void sim_group_confchg(struct sim_daemon *d, const struct clu_group_change *c);
 void sim_group_receive(struct sim_daemon *d, uint32_t from, const void *data, size_t len);
 void sim_group_ring(struct sim_daemon *d, const struct clu_ring *ring);
+void sim_group_compare(struct sim_daemon *d, const struct clu_ring *ring);
 /* What waits for it will not come any more: its corosync has ended. */
 void sim_hang_drop(struct sim_daemon *d);
 /* The daemon itself has. */

@@ -108,14 +108,20 @@ static void deliver_one(struct gw_world *w, struct gw_node *from)
 	free(p.data);
 }
 
+bool gw_deliver_from(struct gw_world *w, unsigned i)
+{
+	struct gw_node *from = &w->n[i];
+
+	if (!from->up || from->q_head == from->q_tail)
+		return false;
+	deliver_one(w, from);
+	return true;
+}
+
 void gw_deliver_some(struct gw_world *w, unsigned steps)
 {
-	for (unsigned s = 0; s < steps; s++) {
-		struct gw_node *from = &w->n[1 + gw_rnd(w) % GW_NODES];
-
-		if (from->up && from->q_head != from->q_tail)
-			deliver_one(w, from);
-	}
+	for (unsigned s = 0; s < steps; s++)
+		(void)gw_deliver_from(w, (unsigned)(1 + gw_rnd(w) % GW_NODES));
 }
 
 void gw_deliver_all(struct gw_world *w)
@@ -276,4 +282,32 @@ void gw_say(struct gw_world *w, unsigned i)
 		memcpy(data + k, &(uint64_t){ gw_rnd(w) }, len - k < 8 ? len - k : 8);
 	assert_int_equal(clu_group_send(w->n[i].g, data, len), 0);
 	free(data);
+}
+
+void gw_check_agreement(struct gw_world *w, uint64_t seed)
+{
+	struct gw_node *first = NULL;
+
+	for (unsigned i = 1; i <= GW_NODES; i++) {
+		struct gw_node *n = &w->n[i];
+
+		if (!n->up)
+			continue;
+		if (!clu_group_is_admitted(n->g)) {
+			struct clu_buf b = CLU_BUF_INIT;
+
+			for (unsigned k = 1; k <= GW_NODES; k++)
+				if (w->n[k].up)
+					clu_group_dump(w->n[k].g, &b);
+			fail_msg("seed %llu: node %u is not admitted\n%s", (unsigned long long)seed, i,
+				clu_buf_text(&b));
+		}
+		if (!first)
+			first = n;
+		if (n->chain != first->chain || n->messages != first->messages)
+			fail_msg("seed %llu: nodes %u and %u differ (%llu and %llu messages)",
+				(unsigned long long)seed, first->id, i, (unsigned long long)first->messages,
+				(unsigned long long)n->messages);
+		assert_int_equal(n->n_members, first->n_members);
+	}
 }

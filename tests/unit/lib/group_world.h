@@ -54,6 +54,8 @@ uint64_t gw_rnd(struct gw_world *w);
 /* So many messages, of senders by chance; or all that were sent. */
 void gw_deliver_some(struct gw_world *w, unsigned steps);
 void gw_deliver_all(struct gw_world *w);
+/* The next message of one sender; false: it has none. */
+bool gw_deliver_from(struct gw_world *w, unsigned i);
 /* Tells every node of a side its members; `joined` and `left`, by node, may be NULL. */
 void gw_change(struct gw_world *w, int side, const bool *joined, const bool *left, enum clu_left how);
 /* A node comes, as a new life of it; w->n[i].g is its group layer. */
@@ -70,5 +72,7 @@ void gw_merge(struct gw_world *w);
 bool gw_is_split(const struct gw_world *w);
 /* A message by chance, long or short. */
 void gw_say(struct gw_world *w, unsigned i);
+/* All nodes that are up are members, with one state. A failure names the seed. */
+void gw_check_agreement(struct gw_world *w, uint64_t seed);
 
 #endif

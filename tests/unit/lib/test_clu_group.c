@@ -10,34 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void check_agreement(struct gw_world *w, uint64_t seed)
-{
-	struct gw_node *first = NULL;
-
-	for (unsigned i = 1; i <= GW_NODES; i++) {
-		struct gw_node *n = &w->n[i];
-
-		if (!n->up)
-			continue;
-		if (!clu_group_is_admitted(n->g)) {
-			struct clu_buf b = CLU_BUF_INIT;
-
-			for (unsigned k = 1; k <= GW_NODES; k++)
-				if (w->n[k].up)
-					clu_group_dump(w->n[k].g, &b);
-			fail_msg("seed %llu: node %u is not admitted\n%s", (unsigned long long)seed, i,
-				clu_buf_text(&b));
-		}
-		if (!first)
-			first = n;
-		if (n->chain != first->chain || n->messages != first->messages)
-			fail_msg("seed %llu: nodes %u and %u differ (%llu and %llu messages)",
-				(unsigned long long)seed, first->id, i, (unsigned long long)first->messages,
-				(unsigned long long)n->messages);
-		assert_int_equal(n->n_members, first->n_members);
-	}
-}
-
 static void one_history(uint64_t seed)
 {
 	struct gw_world *w = calloc(1, sizeof(*w));
@@ -75,7 +47,7 @@ static void one_history(uint64_t seed)
 	if (gw_is_split(w))
 		gw_merge(w);
 	gw_deliver_all(w);
-	check_agreement(w, seed);
+	gw_check_agreement(w, seed);
 	for (unsigned i = 1; i <= GW_NODES; i++)
 		if (w->n[i].up)
 			gw_drop_node(w, i);
@@ -107,7 +79,7 @@ static void quorate_side_wins_a_merge(void **state)
 	for (unsigned i = 1; i <= 5; i++)
 		gw_start(w, i);
 	gw_deliver_all(w);
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	/* 1 and 2 on the one side, 3, 4 and 5 on the other, which is quorate. */
 	for (unsigned i = 1; i <= 5; i++) {
 		w->n[i].side = i >= 3;
@@ -125,7 +97,7 @@ static void quorate_side_wins_a_merge(void **state)
 	assert_true(w->n[1].chain != w->n[3].chain);
 	gw_merge(w);
 	gw_deliver_all(w);
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	assert_int_equal(w->n[1].messages, winner);
 	assert_true(w->n[1].states >= 1);
 	for (unsigned i = 1; i <= 5; i++)
@@ -161,7 +133,7 @@ static void words_of_a_given_up_state_are_dropped(void **state)
 			gw_crash(w, i);
 		gw_deliver_all(w);
 		assert_true(clu_group_is_admitted(w->n[4].g));
-		check_agreement(w, 0);
+		gw_check_agreement(w, 0);
 		for (unsigned i = alone ? 3 : 1; i <= 4; i++) {
 			assert_int_equal(w->n[i].messages, 0);
 			gw_drop_node(w, i);
@@ -193,7 +165,7 @@ static void a_ring_that_lost_strangers_is_told(void **state)
 		assert_int_equal(clu_group_ring(w->n[i].g, &ring), 0);
 		assert_int_equal(w->n[i].views, views + 1);
 	}
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	for (unsigned i = 1; i <= 3; i++)
 		gw_drop_node(w, i);
 	free(w);
@@ -226,7 +198,7 @@ static void quorum_waits_for_the_end_of_a_merge(void **state)
 		assert_false(w->n[i].quorate);
 	}
 	gw_deliver_all(w);
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	for (unsigned i = 1; i <= 4; i++) {
 		assert_true(w->n[i].quorate);
 		assert_true(w->n[i].states == 0 || i >= 3);
@@ -294,7 +266,7 @@ static void a_node_that_hung_does_not_win_with_its_old_quorum(void **state)
 	gw_change(w, 0, NULL, gone, CLU_LEFT_NODE);
 	gw_merge(w);
 	gw_deliver_all(w);
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	assert_int_equal(w->n[1].messages, 1);
 	for (unsigned i = 1; i <= 3; i++)
 		gw_drop_node(w, i);
@@ -489,7 +461,7 @@ static void part_unseen(bool has_quorum_alone)
 	tell_quorum_of_side(w, 0, true);
 	views = w->n[2].views;
 	gw_deliver_all(w);
-	check_agreement(w, 0);
+	gw_check_agreement(w, 0);
 	assert_int_equal(w->n[2].messages, has_quorum_alone);
 	assert_int_equal(w->n[2].views - views, has_quorum_alone ? 1 : 2);
 	for (unsigned i = 2; i <= 4; i++) {

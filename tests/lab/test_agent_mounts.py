@@ -201,7 +201,8 @@ def test_force_unmount_reaches_a_second_mount_by_hand(node, disks):
 @pytest.mark.parametrize("container", ["env", "unshare -m --propagation slave", "unshare -m --propagation unchanged"])
 def test_force_unmount_of_a_chroot_leaves_the_machines_own_mounts(node, disks, container):
     # Under systemd all mounts are shared. /run/top/dev stands for /dev.
-    sh(node, "mkdir /run/top; mount -t tmpfs --make-shared top /run/top; cd /run/top; mkdir dev; mount -t tmpfs dev dev")
+    sh(node, "mkdir /run/top; mount -t tmpfs --make-shared top /run/top")
+    sh(node, "cd /run/top; mkdir dev; mount -t tmpfs dev dev")
     sh(node, "cd /run/top/dev; mkdir shm; mount -t tmpfs shm shm; touch shm/ring")
     disk = Resource(node, "fs", "a", dict(device=disks["a"][0], mountpoint="/run/top/data", force_unmount="1"))
     disk.do("start")

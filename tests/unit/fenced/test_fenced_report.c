@@ -121,6 +121,8 @@ static void test_silence_shows_an_outage_that_cost_no_quorum(void **state)
 
 static void test_a_half_without_its_uplink_may_only_be_the_first_to_reach_qnetd(void **state)
 {
+	static const char node[] =
+		"<clusternode name='n%u' nodeid='%u'><fence><method name='m'><device name='d' port='%u'/></method></fence></clusternode>";
 	static const struct {
 		uint32_t nodes, left;
 		bool carrier, waits;
@@ -128,20 +130,19 @@ static void test_a_half_without_its_uplink_may_only_be_the_first_to_reach_qnetd(
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		const struct fdom_networks all = { .n = 1, .of[0].carrier = rows[i].carrier };
-		struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { FDOM_DEVICE_NETWORKS, .data = &all, .len = sizeof(all) } };
+		const struct clu_device said = { FDOM_DEVICE_NETWORKS, .data = &all, .len = sizeof(all) };
 		struct clu_buf xml = CLU_BUF_INIT;
 
 		fw_init(&w, rows[i].nodes, "");
 		w.votes_needed = rows[i].nodes / 2;
 		clu_buf_str(&xml, "<cluster name='t' config_version='1'><qdevice host='q'/><clusternodes>");
 		for (unsigned id = 1; id <= w.count; id++)
-			clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence><method name='m'><device name='d' port='%u'/>"
-				"</method></fence></clusternode>", id, id, id);
+			clu_buf_printf(&xml, node, id, id, id);
 		clu_buf_str(&xml, "</clusternodes><fencedevices><fencedevice name='d' agent='fence_test'/></fencedevices></cluster>");
 		fw_configure(&w, clu_buf_text(&xml));
 		clu_buf_free(&xml);
 		fw_all_join(&w);
-		fw_event(&w, 1, &ev);
+		fw_event(&w, 1, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
 		connect_up_to(rows[i].left);
 		fw_advance(&w, 29999);
 		assert_int_equal(fw_started(&w, 1, rows[i].left + 1), !rows[i].waits);

@@ -8,7 +8,7 @@
 #define NODES 5
 #define BIT(id) (1u << (id))
 #define ALL (BIT(NODES + 1) - 2)
-#define FOR_NODES(id, set)                       \
+#define EACH(id, set)                            \
 	for (unsigned id = 1; id <= NODES; id++) \
 		if (BIT(id) & (set))
 
@@ -25,11 +25,11 @@ static void change_view(unsigned id, unsigned left, unsigned joined)
 	if (!left && !joined)
 		return;
 	view[id] = (view[id] & ~left) | joined;
-	FOR_NODES(k, view[id])
+	EACH(k, view[id])
 		members[c.n_members++] = k;
-	FOR_NODES(k, joined)
+	EACH(k, joined)
 		new[c.n_joined++] = k;
-	FOR_NODES(k, left)
+	EACH(k, left)
 		lost[c.n_left++] = (struct clu_member_left){ k, CLU_LEFT_NODE };
 	assert_int_equal(clu_group_confchg(w.n[id].g, &c), 0);
 }
@@ -41,16 +41,16 @@ static void form_ring(unsigned set, bool completes)
 	struct clu_quorum q = { .ring.seq = ++w.ring, .nodes = nodes };
 	unsigned along[NODES + 1] = { 0 };
 
-	FOR_NODES(id, set) {
+	EACH(id, set) {
 		nodes[q.n_nodes++] = id;
-		FOR_NODES(k, set)
+		EACH(k, set)
 			along[id] |= w.n[k].side == w.n[id].side ? BIT(k) : 0;
 	}
 	q.quorate = q.n_nodes > NODES / 2;
 	synchronising = completes ? synchronising & ~set : synchronising | set;
-	FOR_NODES(id, set)
+	EACH(id, set)
 		w.n[id].side = (int)w.ring;
-	FOR_NODES(id, completes ? set : 0) {
+	EACH(id, completes ? set : 0) {
 		change_view(id, view[id] & ~along[id], 0);
 		change_view(id, 0, set & ~view[id]);
 		assert_int_equal(clu_group_compare(w.n[id].g, &q.ring), 0);
@@ -82,7 +82,7 @@ static void begin(uint64_t seed)
 {
 	memset(&w, 0, sizeof(w));
 	w.rng = seed * 0x9e3779b97f4a7c15u + 1;
-	FOR_NODES(id, ALL) {
+	EACH(id, ALL) {
 		gw_start(&w, id);
 		view[id] = ALL;
 	}
@@ -95,7 +95,7 @@ static void heal(uint64_t seed)
 	form_ring(ALL, true);
 	gw_deliver_all(&w);
 	gw_check_agreement(&w, seed);
-	FOR_NODES(id, ALL) {
+	EACH(id, ALL) {
 		struct clu_buf awaited = CLU_BUF_INIT;
 
 		if (clu_group_admission(w.n[id].g, &awaited) != CLU_ADMISSION_DONE || !w.n[id].quorate)
@@ -108,7 +108,7 @@ static void random_split(void)
 {
 	unsigned part[3] = { 0 }, parts = (unsigned)(1 + gw_rnd(&w) % 3);
 
-	FOR_NODES(id, ALL)
+	EACH(id, ALL)
 		part[gw_rnd(&w) % parts] |= BIT(id);
 	deliver(part[0], gw_rnd(&w) % 8);
 	for (unsigned k = 0; k < parts; k++)
@@ -167,14 +167,14 @@ static void members_that_have_given_up_their_state_lose_the_next_merge(void **st
 
 	begin(1);
 	form_ring(few, true);
-	FOR_NODES(id, ALL & ~few)
+	EACH(id, ALL & ~few)
 		form_ring(BIT(id), true);
 	gw_say(&w, 2);
 	gw_deliver_all(&w);
 	form_ring(ALL, true);
 	while (w.n[1].n_members < NODES)
 		deliver(ALL, 1);
-	FOR_NODES(id, ALL & ~(BIT(3) | BIT(4)))
+	EACH(id, ALL & ~(BIT(3) | BIT(4)))
 		form_ring(BIT(id), true);
 	form_ring(BIT(3) | BIT(4), true);
 	gw_deliver_all(&w);

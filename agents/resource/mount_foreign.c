@@ -36,8 +36,8 @@ static int enter(pid_t pid)
 	return setns(ns, CLONE_NEWNS) < 0 || fchdir(root) < 0 || chroot(".") < 0 ? -errno : 0;
 }
 
-/* A path may lead to another mount, which hides this one. An unmount of the root would only make it read-only. */
-static bool is_reachable(const struct mount_entry *e)
+/* An unmount of the root would only make it read-only. */
+bool mount_is_reachable(const struct mount_entry *e)
 {
 	struct statx st;
 
@@ -54,7 +54,7 @@ int mount_stop_propagation(const struct mount_table *t, const struct mount_entry
 	for (size_t i = 0; i < t->n; i++) {
 		if (t->entries[i].parent != e->id || !mount_path_below(t->entries[i].dir, e->dir))
 			continue;
-		if (!is_reachable(e))
+		if (!mount_is_reachable(e))
 			return -EPERM;
 		return mount(NULL, e->dir, NULL, MS_REC | MS_SLAVE, NULL) < 0 ? -errno : 0;
 	}
@@ -63,7 +63,7 @@ int mount_stop_propagation(const struct mount_table *t, const struct mount_entry
 
 static int unmount(const struct mount_entry *e, int flags)
 {
-	if (!is_reachable(e))
+	if (!mount_is_reachable(e))
 		return -EPERM;
 	if (umount2(e->dir, flags | UMOUNT_NOFOLLOW) == 0)
 		return 0;
@@ -77,9 +77,17 @@ static int unmount_in(pid_t pid, const struct mount_table *t, const struct mount
 
 	if (r == 0)
 		r = mount_stop_propagation(t, e);
-	for (size_t i = t->n; r == 0 && i-- > 0;)
-		if (t->entries[i].parent == e->id && t->entries[i].id != e->id)
-			r = unmount(&t->entries[i], t->entries[i].dev == e->dev ? 0 : MNT_DETACH);
+	/* A hidden mount gets its turn when the one on top is gone, at the latest in the next call. */
+	for (size_t i = t->n; r == 0 && i-- > 0;) {
+		const struct mount_entry *inner = &t->entries[i];
+		int error;
+
+		if (!mount_path_below(inner->dir, e->dir) || !mount_is_reachable(inner))
+			continue;
+		error = unmount(inner, inner->dev == e->dev ? 0 : MNT_DETACH);
+		/* A deeper one that is locked goes with its parent. */
+		r = inner->parent == e->id ? error : 0;
+	}
 	return r == 0 ? unmount(e, 0) : r;
 }
 

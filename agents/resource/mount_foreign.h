@@ -5,6 +5,9 @@
 
 #include "mount_table.h"
 
+/* Does the path of e, an entry of the caller's table, lead to e? Another mount may hide it. */
+bool mount_is_reachable(const struct mount_entry *e);
+
 /*
  * An unmount inside a shared copy of a tree, such as a chroot's /dev, also unmounts the original. This prevents that for all that
  * is mounted inside e, an entry of the caller's table t. 0; -EPERM: no path leads to e; another negative errno.

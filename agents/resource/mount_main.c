@@ -7,7 +7,7 @@
  *   vacant   0: SOURCE may be mounted on DIR; 1: another mount, or a server that works in DIR, is in the way
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
- *   isolate  keeps unmounts inside those from propagating
+ *   isolate  keeps unmounts inside those from propagating to places outside DIR
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
  *   copies-term, copies-kill
  *            unmounts the device wherever no resource has it, and signals the processes that prevent it; prints what it has done
@@ -298,6 +298,26 @@ static const struct mount_entry *resource_behind(const struct resource *r, const
 	return NULL;
 }
 
+/* Is e a mount inside the resource whose unmounts propagate to a place outside? */
+static bool has_peer_outside(const struct resource *r, const struct mount_entry *e)
+{
+	if (!e->shared || !mount_path_below(e->dir, r->dir))
+		return false;
+	for (const struct mount_entry *peer = r->table.entries; peer < r->table.entries + r->table.n; peer++)
+		if (peer->shared == e->shared && strcmp(peer->dir, r->dir) != 0 && !mount_path_below(peer->dir, r->dir))
+			return true;
+	return false;
+}
+
+/* isolate() cannot reach a hidden mount. So what is mounted in it waits for a call in which it is visible. */
+static bool must_wait(const struct resource *r, const struct mount_entry *e)
+{
+	for (size_t i = 0; i < r->table.n; i++)
+		if (r->table.entries[i].id == e->parent)
+			return has_peer_outside(r, &r->table.entries[i]) && !mount_is_reachable(e);
+	return false;
+}
+
 static int inside(const struct resource *r)
 {
 	for (size_t i = 0; i < r->table.n; i++) {
@@ -309,19 +329,22 @@ static int inside(const struct resource *r)
 		if (other)
 			return refuse("another resource is mounted on %s, and so on %s: stop its service first", other->dir, e->dir);
 	}
-	for (size_t i = r->table.n; i-- > 0;)
-		if (mount_path_below(r->table.entries[i].dir, r->dir) && !strchr(r->table.entries[i].dir, '\n'))
-			puts(r->table.entries[i].dir);
+	for (size_t i = r->table.n; i-- > 0;) {
+		const struct mount_entry *e = &r->table.entries[i];
+
+		if (mount_path_below(e->dir, r->dir) && !strchr(e->dir, '\n') && !must_wait(r, e))
+			puts(e->dir);
+	}
 	return 0;
 }
 
+/* All other unmounts should propagate: they remove the copies in the mount namespaces of sandboxed units. */
 static int isolate(const struct resource *r)
 {
 	for (size_t i = 0; i < r->table.n; i++) {
 		const struct mount_entry *e = &r->table.entries[i];
-		int error = mount_path_below(e->dir, r->dir) ? mount_stop_propagation(&r->table, e) : 0;
+		int error = has_peer_outside(r, e) ? mount_stop_propagation(&r->table, e) : 0;
 
-		/* An unmount by name does not reach a hidden mount either. */
 		if (error < 0 && error != -EPERM)
 			return refuse("an unmount in %s could propagate to other places (%s): unmount it", e->dir, strerror(-error));
 	}

@@ -198,20 +198,44 @@ def test_force_unmount_reaches_a_second_mount_by_hand(node, disks):
     sh(node, "umount /run/look")
 
 
-@pytest.mark.parametrize("container", ["env", "unshare -m --propagation slave", "unshare -m --propagation unchanged"])
-def test_force_unmount_of_a_chroot_leaves_the_machines_own_mounts(node, disks, container):
-    # Under systemd all mounts are shared. /run/top/dev stands for /dev.
+def shared_tree(node):
+    """Under systemd all mounts are shared. /run/top/dev stands for /dev."""
     sh(node, "mkdir /run/top; mount -t tmpfs --make-shared top /run/top")
-    sh(node, "cd /run/top; mkdir dev; mount -t tmpfs dev dev")
-    sh(node, "cd /run/top/dev; mkdir shm; mount -t tmpfs shm shm; touch shm/ring")
+    sh(node, "cd /run/top; mkdir dev; mount -t tmpfs dev dev; mkdir dev/shm; mount -t tmpfs shm dev/shm")
+    sh(node, "touch /run/top/dev/shm/ring")
+
+
+def start_idle(node, propagation):
+    sh(node, "cd /; ln -s /bin/sleep /run/idle")
+    sh(node, "cd /; setsid -f unshare -m --propagation %s /run/idle 1000 >/dev/null 2>&1" % propagation)
+    wait_for(lambda: node.pids_of("idle"), "the sandboxed process")
+
+
+RBIND, SELF_BIND = "mount --rbind /run/top/dev root/dev", "mount --bind root root"
+
+
+@pytest.mark.parametrize("propagation", ["slave", "unchanged"])
+@pytest.mark.parametrize("mounts", [[RBIND], [SELF_BIND, RBIND], [RBIND, SELF_BIND], [RBIND, RBIND]],
+                         ids=["plain", "bound-before", "bound-after", "twice"])
+def test_force_unmount_of_a_chroot_leaves_the_machines_own_mounts(node, disks, mounts, propagation):
+    shared_tree(node)
+    start_idle(node, propagation)
     disk = Resource(node, "fs", "a", dict(device=disks["a"][0], mountpoint="/run/top/data", force_unmount="1"))
     disk.do("start")
-    sh(node, "mkdir -p /run/top/data/dev; mount --rbind /run/top/dev /run/top/data/dev")
-    sh(node, "cd /; ln -s /bin/sleep /run/idle; setsid -f %s /run/idle 1000 >/dev/null 2>&1" % container)
-    wait_for(lambda: node.pids_of("idle"), "the container")
+    sh(node, "cd /run/top/data; mkdir -p root/dev; " + "; ".join(mounts))
     disk.stop_twice()
     assert not sh(node, "grep -l ' /run/top/data' /proc/[0-9]*/mountinfo || :")
     sh(node, "ls /run/top/dev/shm/ring /proc/$(pidof idle)/root/run/top/dev/shm/ring")
+
+
+def test_force_unmount_of_nested_mounts_reaches_sandboxes_by_propagation(node):
+    shared_tree(node)
+    start_idle(node, "slave")
+    export = Resource(node, "fs", "a", dict(MOUNTS["netfs"], mountpoint="/run/top/data", force_unmount="1"))
+    export.do("start")
+    sh(node, "cd /run/top/data; mkdir a; mount -t tmpfs a a; mkdir a/b; mount -t tmpfs b a/b")
+    export.stop_twice()
+    assert not sh(node, "grep -l ' /run/top/data' /proc/[0-9]*/mountinfo || :")
 
 
 def test_two_resources_share_a_device_only_if_rgmanager_says_so(node, disks):

@@ -198,6 +198,7 @@ struct fdom_pair {
 	uint32_t token_ms;
 	uint64_t stalled_until_ms; /* a loss before then may come from our own stall */
 	uint64_t unplugged_until_ms; /* ... or from the loss of our uplink; CLU_NEVER while that lasts */
+	uint64_t cut_until_ms; /* if the last loss of that uplink has broken the ring, that is known by then */
 	uint64_t plugged_ms; /* when that uplink came back */
 	uint64_t yielded_until_ms; /* in a loss before then the peer may take the first turn */
 	struct fdom_networks networks;

@@ -31,10 +31,21 @@ static bool needs_arbiter(const struct fdom *d)
 	return all->arbiter && 2 * votes <= all->votes;
 }
 
+/* An uplink that had failed long before has not broken the ring. */
+static bool was_cut_off(const struct fdom *d)
+{
+	uint64_t loss_ms = d->now_ms;
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n->v.state == FDOM_V_WAITING && n->v.reason == FDOM_R_NODE && n->local->v.seen_ms < loss_ms)
+			loss_ms = n->local->v.seen_ms;
+	return d->now_ms < d->local.pair.unplugged_until_ms && loss_ms < d->local.pair.cut_until_ms;
+}
+
 /* corosync keeps the former quorum while a new ring waits for qnetd. So a half that was cut off itself may never lose it. */
 void fdom_outage_ring(struct fdom *d)
 {
-	if (!needs_arbiter(d) || d->now_ms >= d->local.pair.unplugged_until_ms)
+	if (!needs_arbiter(d) || !was_cut_off(d))
 		return;
 	fdom_outage_ended(d);
 	expect_losses(d);

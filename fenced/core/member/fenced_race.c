@@ -160,6 +160,7 @@ static void judge_uplink(struct fdom *d)
 	if (lost == (d->local.pair.unplugged_until_ms == CLU_NEVER))
 		return;
 	d->local.pair.unplugged_until_ms = lost ? CLU_NEVER : split_until_ms(d);
+	d->local.pair.cut_until_ms = lost ? split_until_ms(d) : d->local.pair.cut_until_ms;
 	d->local.pair.plugged_ms = lost ? CLU_NEVER : d->now_ms;
 	if (lost)
 		clu_out_note(d->out, CLU_WARNING, "fdom.uplink", fdom_name(d, d->self), "up", "down",

@@ -125,8 +125,16 @@ static void test_a_half_without_its_uplink_may_only_be_the_first_to_reach_qnetd(
 		"<clusternode name='n%u' nodeid='%u'><fence><method name='m'><device name='d' port='%u'/></method></fence></clusternode>";
 	static const struct {
 		uint32_t nodes, left;
+		unsigned before_ms, vote_ms; /* from the news of the link to the loss, and from there to the quorum */
 		bool carrier, waits;
-	} rows[] = { { 2, 1, false, true }, { 2, 1, true, false }, { 4, 2, false, true }, { 4, 3, false, false } };
+	} rows[] = {
+		{ 2, 1, 6000, 0, false, true },
+		{ 2, 1, 6000, 20000, false, true },
+		{ 2, 1, 60000, 0, false, false },
+		{ 2, 1, 6000, 0, true, false },
+		{ 4, 2, 6000, 0, false, true },
+		{ 4, 3, 6000, 0, false, false },
+	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		const struct fdom_networks all = { .n = 1, .of[0].carrier = rows[i].carrier };
@@ -143,7 +151,12 @@ static void test_a_half_without_its_uplink_may_only_be_the_first_to_reach_qnetd(
 		clu_buf_free(&xml);
 		fw_all_join(&w);
 		fw_event(&w, 1, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
+		fw_advance(&w, rows[i].before_ms);
+		w.no_quorum_event = true;
 		connect_up_to(rows[i].left);
+		fw_advance(&w, rows[i].vote_ms);
+		fw_quorum(&w);
+		fw_pump(&w);
 		fw_advance(&w, 29999);
 		assert_int_equal(fw_started(&w, 1, rows[i].left + 1), !rows[i].waits);
 		fw_advance(&w, 1);

@@ -13,7 +13,7 @@ struct rg_requirement {
 	char svc[64]; /* "": the node itself needs it */
 	char resource[80]; /* TYPE:NAME */
 	char subject[160]; /* for people: "the file /etc/nginx/nginx.conf" */
-	char agent[160]; /* the program of an <ocf> that is probed; else "" */
+	char program[180]; /* of a resource that is probed: "has the file /etc/init.d/nginx"; else "" */
 	char *res_id; /* of a disk, a volume or an address that must not be active; else NULL */
 	bool uncertain; /* a start may succeed without it, so placement ignores the answer */
 	const char *package; /* that provides it; NULL: none is known */

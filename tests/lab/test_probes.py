@@ -177,14 +177,18 @@ def test_systemd_does_not_bring_a_stopped_server_back(cluster, resource, started
     assert "nginx.service is stopped, since systemd would have restarted" in n1.log("rgmanager.log")
 
 
-def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster):
+@pytest.mark.parametrize("resource, program", [
+    ('<ocf name="web" type="nginx" configfile="/etc/nginx/nginx.conf"/>', r"ocf:web has the agent \S+/nginx"),
+    ('<script name="web" file="/etc/init.d/nginx"/>', "script:web has the file /etc/init.d/nginx")],
+    ids=["ocf", "script"])
+def test_a_part_that_keeps_maintenance_on_is_named_with_its_remedy(cluster, resource, program):
     n1, n2 = cluster.lab.nodes
     sh(n1, "ccs_tool maintenance on")
-    put(n1, IP + '<ocf name="web" type="nginx" configfile="/etc/nginx/nginx.conf"/>')
+    put(n1, IP + resource)
     sh(n2, "systemctl start nginx")
     assert n1.run("ccs_tool", "maintenance", "off", timeout=90).code
     text = problems(n1)
-    assert re.search(r"ocf:web has the agent \S+/nginx", text) and "on n2, start the rest or stop that part" in text
+    assert re.search(program, text) and "on n2, start the rest or stop that part" in text
     sh(n2, "systemctl stop nginx")
     sh(n1, "ccs_tool maintenance off")
     cluster.wait_service("service:s", owner="n1")

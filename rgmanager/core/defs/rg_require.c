@@ -358,7 +358,9 @@ void rg_require_probe(struct rg_requirements *r, const struct clu_conf *conf, co
 	clu_preflight_quote(rg_agent_env_list(&env), &arguments);
 	q = add_idle(&(struct walk){ .all = r, .svc = p->name }, CLU_Q_IDLE_BY_AGENT, &arguments, i->key, NULL);
 	if (q && rg_is_ocf_element(i) && i->meta->path)
-		snprintf(q->agent, sizeof(q->agent), "%s", i->meta->path);
+		snprintf(q->program, sizeof(q->program), "has the agent %s", i->meta->path);
+	else if (q && i->type->kind == CLU_RES_SCRIPT && rg_inst_value(i, "file"))
+		snprintf(q->program, sizeof(q->program), "has the file %s", rg_inst_value(i, "file"));
 	rg_agent_env_done(&env);
 }
 

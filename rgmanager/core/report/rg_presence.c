@@ -59,9 +59,9 @@ const char *rg_presence(const struct rg *rg, const struct rg_requirements *all, 
 		clu_buf_printf(why, "%s is active%s", active->subject, idle ? ", but " : "");
 	if (idle)
 		clu_buf_printf(why, "%s is not active", idle->subject);
-	/* The name of an <ocf> does not tell which program an operator has to look for. */
-	if (active && idle && *active->agent)
-		clu_buf_printf(why, "; %s has the agent %s", active->subject, active->agent);
+	/* The name of an <ocf> or a <script> does not tell which program an operator has to look for. */
+	if (active && idle && *active->program)
+		clu_buf_printf(why, "; %s %s", active->subject, active->program);
 	if (active && active->res_id)
 		clu_buf_str(remedy, *active->detail ? active->detail : "stop it by hand");
 	if (!active)

@@ -13,6 +13,7 @@ libcmanbase_la_SOURCES = cman/corosync/cman_name.h cman/corosync/cman_name.c cma
 	cman/lib/libcman_port_lock.h cman/lib/libcman_port_lock.c cman/lib/libcman_dirty.h cman/lib/libcman_dirty.c \
 	cman/tools/cman_print.h cman/tools/cman_print.c cman/corosync/cman_services.h cman/corosync/cman_services.c cman/corosync/cman_call.h cman/corosync/cman_call.c cman/corosync/cman_wait.h cman/corosync/cman_wait.c cman/corosync/cman_key.h cman/corosync/cman_key.c
 libcmanbase_la_SOURCES += cman/corosync/cman_votes.h cman/corosync/cman_votes.c cman/corosync/cman_stage.h cman/corosync/cman_stage.c
+libcmanbase_la_SOURCES += cman/corosync/cman_register.h cman/corosync/cman_register.c
 libcmanbase_la_CFLAGS = $(AM_CFLAGS) $(CMAP_CFLAGS) $(CFG_CFLAGS) $(CPG_CFLAGS) $(QUORUM_CFLAGS) $(VOTEQUORUM_CFLAGS)
 libcmanbase_la_LIBADD = libcmanplan.la libclubase.la $(CMAP_LIBS) $(CFG_LIBS) $(CPG_LIBS) $(QUORUM_LIBS) $(VOTEQUORUM_LIBS) -lpthread
 
@@ -156,9 +157,9 @@ libqdiskdev_la_LIBADD = libcmanplan.la
 sbin_PROGRAMS += qdiskd mkqdisk
 dist_man_MANS += man/qdiskd.8 man/mkqdisk.8 man/qdisk.5
 qdiskd_SOURCES = cman/qdisk/qdiskd_main.c cman/qdisk/qdiskd_device.h cman/qdisk/qdiskd_disk.c cman/qdisk/qdiskd_votes.c \
-	cman/qdisk/qdiskd_watchdog.c
-qdiskd_CFLAGS = $(AM_CFLAGS) $(VOTEQUORUM_CFLAGS)
-qdiskd_LDADD = libqdiskcore.la libqdiskdev.la libclushell.la $(VOTEQUORUM_LIBS) -lpthread
+	cman/qdisk/qdiskd_watchdog.c cman/corosync/cman_register.c
+qdiskd_CFLAGS = $(AM_CFLAGS) $(CPG_CFLAGS) $(VOTEQUORUM_CFLAGS)
+qdiskd_LDADD = libqdiskcore.la libqdiskdev.la libclushell.la $(CPG_LIBS) $(VOTEQUORUM_LIBS) -lpthread
 mkqdisk_SOURCES = cman/qdisk/mkqdisk.c
 mkqdisk_LDADD = libqdiskdev.la libclubase.la
 
@@ -171,7 +172,8 @@ include_HEADERS += cman/lib/libcman.h
 LIBCMAN_SOURCES = cman/lib/libcman_priv.h cman/lib/libcman_api.c cman/lib/libcman_ask.c cman/lib/libcman_change.c cman/lib/libcman_engine.c \
 	cman/lib/libcman_watch.c cman/lib/libcman_post.c cman/lib/libcman_ports.h cman/lib/libcman_ports.c cman/lib/libcman_qdev.c \
 	cman/lib/libcman_port_lock.h cman/lib/libcman_port_lock.c cman/lib/libcman_dirty.h cman/lib/libcman_dirty.c
-libcman_la_SOURCES = cman/lib/libcman.h $(LIBCMAN_SOURCES) cman/corosync/cman_call.c cman/corosync/cman_info.c cman/config/cman_id.c
+libcman_la_SOURCES = cman/lib/libcman.h $(LIBCMAN_SOURCES) cman/corosync/cman_call.c cman/corosync/cman_info.c cman/config/cman_id.c \
+	cman/corosync/cman_register.c
 libcman_la_CFLAGS = $(AM_CFLAGS) $(CMAP_CFLAGS) $(CFG_CFLAGS) $(CPG_CFLAGS) $(QUORUM_CFLAGS) $(VOTEQUORUM_CFLAGS)
 libcman_la_LIBADD = libfencedask.la $(CMAP_LIBS) $(CFG_LIBS) $(CPG_LIBS) $(QUORUM_LIBS) \
 	$(VOTEQUORUM_LIBS) -lpthread

@@ -19,11 +19,13 @@
 #include "clu_spawn.h"
 #include "cman_call.h"
 #include "cman_doc.h"
+#include "cman_register.h"
 #include "cman_stage.h"
 #include "cman_start.h"
 
 #define PROGRAM "/usr/sbin/corosync-qdevice"
 #define RUN_FOLDER "/run/corosync-qdevice"
+#define DEVICE_NAME "Qdevice" /* the program's default */
 #define STOP_MS 10000
 #define PAUSE_MS 10
 
@@ -103,10 +105,32 @@ static void allowed_arbiter(char ret[CMAN_ARBITER_LEN])
 	clu_buf_free(&file);
 }
 
+/* The program would register at any moment. False: ask again later. The program reports other errors itself. */
+static bool register_ahead(void)
+{
+	char arbiter[CMAN_ARBITER_LEN];
+	votequorum_handle_t votes;
+	cs_error_t e;
+
+	allowed_arbiter(arbiter);
+	if (!*arbiter)
+		return false;
+	e = votequorum_initialize(&votes, NULL);
+	if (e == CS_OK) {
+		e = cman_register_device(votes, DEVICE_NAME);
+		(void)votequorum_finalize(votes);
+	}
+	return e != CS_ERR_TRY_AGAIN;
+}
+
 static int find_or_start(const char *logfile, char arbiter[CMAN_ARBITER_LEN], pid_t *ret)
 {
-	int lock = lock_starts(), r = 0;
+	int lock, r = 0;
 
+	/* Before the lock, so that a stop does not wait for a ring. */
+	if (!running() && !register_ahead())
+		return -EAGAIN;
+	lock = lock_starts();
 	if (lock < 0)
 		return lock;
 	allowed_arbiter(arbiter);

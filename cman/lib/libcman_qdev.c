@@ -17,6 +17,7 @@
 #include <corosync/votequorum.h>
 
 #include "cman_call.h"
+#include "cman_register.h"
 #include "libcman_priv.h"
 
 #define DEFAULT_TIMEOUT_MS 10000u
@@ -126,7 +127,7 @@ static int set_name(struct lcm_qdev *q, const struct lcm_device *d)
 	if (d->votes && v.qdevice_votes && (uint32_t)d->votes != v.qdevice_votes)
 		return -EINVAL;
 	if (!d->update)
-		e = votequorum_qdevice_register(q->votes, d->name);
+		e = cman_register_device(q->votes, d->name);
 	else if (!*q->name)
 		return -ENOENT;
 	else

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "clu_log.h"
+#include "cman_register.h"
 #include "qdiskd_device.h"
 
 struct qdiskd_votes {
@@ -122,12 +123,14 @@ void qdiskd_votes_register(struct qdiskd_votes *v, const char *name)
 
 	snprintf(v->name, sizeof(v->name), "%s", name);
 	if (e == CS_OK)
-		e = votequorum_qdevice_register(v->handle, v->name);
+		e = cman_register_device(v->handle, v->name);
 	if (e == CS_ERR_EXIST) {
 		memset(&info, 0, sizeof(info));
 		(void)votequorum_getinfo(v->handle, 0, &info);
 		snprintf(why, sizeof(why), "corosync has another quorum device, \"%.100s\": end the program it belongs to",
 			info.qdevice_name);
+	} else if (e == CS_ERR_TRY_AGAIN) {
+		snprintf(why, sizeof(why), "corosync is forming a ring");
 	} else {
 		snprintf(why, sizeof(why), "corosync did not take the quorum device (error %d)", (int)e);
 	}

@@ -72,8 +72,8 @@ static bool judge_corosync(const struct ccs_confirm *how, const struct cman_outc
 	say(how, CCS_CONFIRM_FINDING, "%s%s", texts[o->state], o->why.len ? ":" : "");
 	say(how, CCS_CONFIRM_DETAIL, "%s", clu_buf_text(&o->why));
 	if (o->state == CMAN_OUTCOME_RESTART || o->state == CMAN_OUTCOME_FAILED)
-		say(how, CCS_CONFIRM_DETAIL, "Meanwhile a node that restarts may be unable to join; \"ccs_tool rollback\" undoes the change, "
-					     "if that is the cause.");
+		say(how, CCS_CONFIRM_DETAIL, "Meanwhile a node that restarts may be unable to join; \"ccs_tool rollback VERSION\" "
+					     "undoes the change, if that is the cause.");
 	return false;
 }
 
@@ -152,7 +152,8 @@ bool ccs_confirm_votes(const struct ccs_confirm *how, unsigned ms)
 	confirmed = !lacking.len && !lacking.error;
 	if (!confirmed)
 		say(how, CCS_CONFIRM_FINDING,
-			"the arbiter does not vote for %s: see corosync-qdevice.log there; \"ccs_tool rollback\" undoes the change",
+			"the arbiter does not vote for %s: see \"cman_tool status\" there; "
+			"\"ccs_tool rollback VERSION\" undoes the change",
 			clu_buf_text(&lacking));
 	clu_buf_free(&lacking);
 	return confirmed;

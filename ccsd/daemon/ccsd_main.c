@@ -66,7 +66,7 @@ static void warn_of_file(const struct ccsd *d, const char *path, const struct cl
 	}
 	if (file->len && report.conf && clu_conf_version(report.conf) < agreed)
 		clu_log(CLU_WARNING, "%s has version %llu, and will be replaced by version %llu, which the cluster has agreed on; to "
-			"go back, use \"ccs_tool rollback\" or \"ccs_tool restore\"", path,
+			"go back, use \"ccs_tool rollback VERSION\" or \"ccs_tool restore FILE\"", path,
 			(unsigned long long)clu_conf_version(report.conf), (unsigned long long)agreed);
 	if (file->len)
 		ccsd_report_free(&report);

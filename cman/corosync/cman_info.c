@@ -4,11 +4,13 @@
 #include "cman_info.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>
@@ -199,6 +201,19 @@ static void read_effective(cmap_handle_t h, struct cman_info *info)
 	}
 }
 
+pid_t cman_info_qdevice_pid(void)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	int fd = open(CMAN_QDEVICE_FOLDER "/corosync-qdevice.pid", O_RDONLY | O_CLOEXEC);
+	pid_t pid;
+
+	if (fd < 0)
+		return errno == ENOENT ? 0 : -errno;
+	pid = fcntl(fd, F_GETLK, &lock) < 0 ? -errno : lock.l_type == F_UNLCK ? 0 : lock.l_pid;
+	close(fd);
+	return pid;
+}
+
 static void read_map(cmap_handle_t h, struct cman_info *info)
 {
 	char text[64] = "";
@@ -212,6 +227,7 @@ static void read_map(cmap_handle_t h, struct cman_info *info)
 	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
 	get_text(h, "quorum.device.net.host", info->qnetd, sizeof(info->qnetd));
 	get_text(h, "quorum.device.net.algorithm", info->qnetd_algorithm, sizeof(info->qnetd_algorithm));
+	info->qdevice_ended = *info->qnetd && cman_info_qdevice_pid() == 0;
 	info->have_state = lcm_dirty_is_set(h);
 	lcm_ports_bound(info->ports);
 	*text = '\0';

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 #include <time.h>
 
 #include "cman_plan.h"
@@ -59,6 +60,7 @@ struct cman_info {
 	uint32_t device_votes;
 	char qnetd[256];		/* host of <qdevice>; "" without one */
 	char qnetd_algorithm[16];
+	bool qdevice_ended;		/* corosync-qdevice is known not to run */
 	char arbiter[CMAN_ARBITER_LEN];	/* as of cman_conf_arbiter() */
 	uint32_t token_ms, consensus_ms;
 	uint32_t ping_interval_ms[CMAN_MAX_LINKS], ping_timeout_ms[CMAN_MAX_LINKS];
@@ -106,6 +108,11 @@ bool cman_info_has_group(const struct cman_info *info, const char *group);
 
 /* cman_tool join has started this corosync from a cluster.conf, and cmand beside it. */
 bool cman_info_wants_cmand(const struct cman_info *info);
+
+#define CMAN_QDEVICE_FOLDER "/run/corosync-qdevice"
+
+/* corosync-qdevice's process, by the lock on its pid file. 0 when it does not run; a negative errno when that is unknown. */
+pid_t cman_info_qdevice_pid(void);
 
 /* The addresses of "r(0) ip(A) r(1) ip(B) ". Pure. */
 void cman_info_parse_ips(const char *text, struct cman_member *m);

@@ -24,21 +24,15 @@
 #include "cman_start.h"
 
 #define PROGRAM "/usr/sbin/corosync-qdevice"
-#define RUN_FOLDER "/run/corosync-qdevice"
 #define DEVICE_NAME "Qdevice" /* the program's default */
 #define STOP_MS 10000
 #define PAUSE_MS 10
 
-/* By the lock that it holds on its pid file; 0 when it does not run. */
 static pid_t running(void)
 {
-	struct flock lock = { .l_type = F_WRLCK };
-	int fd = open(RUN_FOLDER "/corosync-qdevice.pid", O_RDONLY | O_CLOEXEC);
-	bool held = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+	pid_t pid = cman_info_qdevice_pid();
 
-	if (fd >= 0)
-		close(fd);
-	return held ? lock.l_pid : 0;
+	return pid > 0 ? pid : 0;
 }
 
 /* In a session of its own, so that it outlives the caller. */
@@ -80,9 +74,9 @@ static int lock_starts(void)
 {
 	int fd, r;
 
-	if (mkdir(RUN_FOLDER, 0770) < 0 && errno != EEXIST)
+	if (mkdir(CMAN_QDEVICE_FOLDER, 0770) < 0 && errno != EEXIST)
 		return -errno;
-	fd = open(RUN_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	fd = open(CMAN_QDEVICE_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	r = fd < 0 || flock(fd, LOCK_EX) < 0 ? -errno : fd;
 	if (r < 0 && fd >= 0)
 		close(fd);
@@ -108,14 +102,9 @@ static void allowed_arbiter(char ret[CMAN_ARBITER_LEN])
 /* The program would register at any moment. False: ask again later. The program reports other errors itself. */
 static bool register_ahead(void)
 {
-	char arbiter[CMAN_ARBITER_LEN];
 	votequorum_handle_t votes;
-	cs_error_t e;
+	cs_error_t e = votequorum_initialize(&votes, NULL);
 
-	allowed_arbiter(arbiter);
-	if (!*arbiter)
-		return false;
-	e = votequorum_initialize(&votes, NULL);
 	if (e == CS_OK) {
 		e = cman_register_device(votes, DEVICE_NAME);
 		(void)votequorum_finalize(votes);
@@ -123,20 +112,33 @@ static bool register_ahead(void)
 	return e != CS_ERR_TRY_AGAIN;
 }
 
+/* A program that has failed leaves its registration, which would keep a quorum disk out. */
+static int unregister(struct clu_buf *errs)
+{
+	votequorum_handle_t votes;
+	cs_error_t e = votequorum_initialize(&votes, NULL);
+
+	if (e == CS_OK) {
+		e = votequorum_qdevice_unregister(votes, DEVICE_NAME);
+		(void)votequorum_finalize(votes);
+	}
+	/* NOT_EXIST: no device is registered. INVALID_PARAM: another one is. */
+	if (e == CS_OK || e == CS_ERR_NOT_EXIST || e == CS_ERR_INVALID_PARAM)
+		return 0;
+	cman_call_explain(cman_call_errno(e), errs);
+	return cman_call_errno(e);
+}
+
 static int find_or_start(const char *logfile, char arbiter[CMAN_ARBITER_LEN], pid_t *ret)
 {
-	int lock, r = 0;
+	int lock = lock_starts(), r = 0;
 
-	/* Before the lock, so that a stop does not wait for a ring. */
-	if (!running() && !register_ahead())
-		return -EAGAIN;
-	lock = lock_starts();
 	if (lock < 0)
 		return lock;
 	allowed_arbiter(arbiter);
 	*ret = running();
 	if (!*ret)
-		r = *arbiter ? start(logfile, arbiter, ret) : -EAGAIN;
+		r = *arbiter && register_ahead() ? start(logfile, arbiter, ret) : -EAGAIN;
 	/* A stop finds it by its pid file. */
 	for (unsigned ms = 0; r == 0 && !running() && await_end(*ret, ms < STOP_MS ? 0 : SIGKILL, PAUSE_MS) == -ETIMEDOUT;)
 		ms += PAUSE_MS;
@@ -176,10 +178,12 @@ int cman_qdevice_stop(struct clu_buf *errs)
 	pid_t pid = running();
 	int r = pid ? await_end(pid, SIGTERM, STOP_MS) : 0;
 
+	if (r < 0)
+		clu_buf_printf(errs, "corosync-qdevice does not end: %s; end process %d by hand\n", strerror(-r), (int)pid);
+	else
+		r = unregister(errs);
 	/* Without the lock, nobody can start it either. */
 	if (lock >= 0)
 		close(lock);
-	if (r < 0)
-		clu_buf_printf(errs, "corosync-qdevice does not end: %s; end process %d by hand\n", strerror(-r), (int)pid);
 	return r;
 }

@@ -13,7 +13,7 @@
 /* Starts it unless it runs, and returns when it has ended, with the reason in errs. -EAGAIN: it may not run now. */
 int cman_qdevice_keep(struct clu_buf *errs);
 
-/* Ends it, and waits for that. 0, or negative errno with the reason in errs. */
+/* Ends it, waits for that, and removes its registration. 0, or negative errno with the reason in errs. */
 int cman_qdevice_stop(struct clu_buf *errs);
 
 #endif

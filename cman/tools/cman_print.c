@@ -47,8 +47,8 @@ void cman_print_status(const struct cman_info *info, struct clu_buf *ret)
 	clu_buf_printf(ret, "Expected votes: %u\n", info->expected);
 	if (*info->qnetd)
 		clu_buf_printf(ret, "Quorum device: qnetd on %s (%s), %s\n", info->qnetd, info->qnetd_algorithm,
-			info->device_alive ? "voting" : *info->device_name ? "not voting; see corosync-qdevice-tool -sv" :
-			"corosync-qdevice does not run; see cmand.log");
+			info->device_alive ? "voting" : info->qdevice_ended ? "corosync-qdevice does not run; see cmand.log" :
+			"not voting; see corosync-qdevice-tool -sv");
 	if (info->device_alive)
 		clu_buf_printf(ret, "Quorum device votes: %u\n", info->device_votes);
 	clu_buf_printf(ret, "Total votes: %u\n", info->total);

@@ -242,8 +242,9 @@ static void qnetd_vote(struct problems *p, const json_t *quorum, const json_t *m
 	if (!is_set(quorum, "device_alive") || !GET(member, "qnetd_votes") || number_of(member, "qnetd_votes"))
 		return;
 	f = problem_add(p, PROBLEM_WARNING, "quorum-device", NULL, "The quorum device gives %s no votes", name);
-	problem_cause(f, "%s does not reach qnetd on %s, or lacks its certificates", name, text_of(quorum, "qnetd"));
-	problem_remedy(f, "see corosync-qdevice.log on %s", name);
+	problem_cause(f, "%s does not reach qnetd on %s, lacks its certificates, or runs no corosync-qdevice", name,
+		text_of(quorum, "qnetd"));
+	problem_remedy(f, "see cman_tool status and corosync-qdevice.log on %s", name);
 	clu_finding_action(f, CLU_DO_READ_LOG, name);
 }
 
@@ -282,7 +283,8 @@ void problems_of_cluster(struct problems *p)
 	if ((GET(quorum, "qnetd") || is_set(GET(p->state, "qdisk"), "configured")) && !is_set(quorum, "device_alive")) {
 		f = problem_add(p, PROBLEM_WARNING, "quorum-device", NULL, "The quorum device gives %s no votes", p->node);
 		if (GET(quorum, "qnetd"))
-			problem_cause(f, "qnetd on %s does not answer, or votes for other nodes", text_of(quorum, "qnetd"));
+			problem_cause(f, "corosync-qdevice does not run, or qnetd on %s does not answer or votes for other nodes",
+				text_of(quorum, "qnetd"));
 		else
 			problem_cause(f, "qdiskd does not run, cannot use its disk, or fails its heuristics");
 		problem_remedy(f, "check the device and the way to it; cman_tool status shows the votes");

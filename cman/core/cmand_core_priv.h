@@ -53,7 +53,6 @@ enum { CMAND_CHILD_LOOK = 1, CMAND_CHILD_RELOAD = 2, CMAND_CHILD_ANSWER = 3, CMA
 
 struct cmand_qdevice {
 	bool child, killed;		/* our child runs; its end is no failure */
-	bool started;			/* corosync-qdevice may run because of us */
 	uint64_t retry_ms;		/* 0: no pause */
 	uint64_t quiet_ms;		/* no failure is logged before */
 };

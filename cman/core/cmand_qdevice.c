@@ -2,13 +2,13 @@
 /*
  * Keeps corosync-qdevice running while cluster.conf has <qdevice>. The child starts the program if it does not run, and ends
  * when the program does. The program itself outlives the child and cmand, so neither's restart takes the vote away.
+ * A look ends the program (cman_take.c).
  */
 #include <string.h>
 
 #include "cmand_core_priv.h"
 
 #define WATCH_MS (24u * 3600 * 1000)
-#define STOP_MS 20000
 #define RETRY_MS 2000
 
 static bool is_wanted(const struct cmand_core *c)
@@ -16,14 +16,13 @@ static bool is_wanted(const struct cmand_core *c)
 	return c->conf && clu_node_child(clu_conf_root(c->conf), "qdevice");
 }
 
-static void run(struct cmand_core *c, bool stop, struct clu_out *out)
+static void run(struct cmand_core *c, struct clu_out *out)
 {
-	const char *const argv[] = { c->apply, stop ? "qdevice-stop" : "qdevice", NULL };
-	struct clu_run r = { .id = CMAND_CHILD_QDEVICE, .argv = argv, .deadline_ms = stop ? STOP_MS : WATCH_MS };
+	const char *const argv[] = { c->apply, "qdevice", NULL };
+	struct clu_run r = { .id = CMAND_CHILD_QDEVICE, .argv = argv, .deadline_ms = WATCH_MS };
 
 	c->qdevice.child = true;
-	c->qdevice.started = !stop;
-	c->qdevice.killed = stop;
+	c->qdevice.killed = false;
 	clu_out_run(out, &r);
 }
 
@@ -38,8 +37,8 @@ void cmand_qdevice_progress(struct cmand_core *c, struct clu_out *out)
 	if (q->child && !q->killed && !is_wanted(c)) {
 		q->killed = true;
 		clu_out_kill(out, CMAND_CHILD_QDEVICE);
-	} else if (!q->child && !q->retry_ms && (is_wanted(c) || q->started)) {
-		run(c, !is_wanted(c), out);
+	} else if (!q->child && !q->retry_ms && is_wanted(c)) {
+		run(c, out);
 	}
 }
 

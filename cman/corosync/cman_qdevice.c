@@ -174,10 +174,15 @@ int cman_qdevice_keep(struct clu_buf *errs)
 
 int cman_qdevice_stop(struct clu_buf *errs)
 {
-	int lock = lock_starts();
-	pid_t pid = running();
-	int r = pid ? await_end(pid, SIGTERM, STOP_MS) : 0;
+	pid_t pid;
+	int lock, r;
 
+	/* No start has been tried since the boot. */
+	if (access(CMAN_QDEVICE_FOLDER, F_OK) < 0)
+		return 0;
+	lock = lock_starts();
+	pid = running();
+	r = pid ? await_end(pid, SIGTERM, STOP_MS) : 0;
 	if (r < 0)
 		clu_buf_printf(errs, "corosync-qdevice does not end: %s; end process %d by hand\n", strerror(-r), (int)pid);
 	else

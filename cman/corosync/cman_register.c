@@ -12,7 +12,7 @@
 
 #include "clu_clock.h"
 
-#define WAIT_MS 2000
+#define WAIT_MS 1000 /* less than a call of libcman may take */
 
 static void on_members(cpg_handle_t h, const struct cpg_name *group, const struct cpg_address *members, size_t n_members,
 	const struct cpg_address *left, size_t n_left, const struct cpg_address *joined, size_t n_joined)

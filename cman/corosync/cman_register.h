@@ -11,7 +11,7 @@
 
 #include <corosync/votequorum.h>
 
-/* As votequorum_qdevice_register(), but CS_ERR_TRY_AGAIN while a ring forms. It waits up to two seconds for the ring. */
+/* As votequorum_qdevice_register(), but CS_ERR_TRY_AGAIN while a ring forms. It waits up to a second for the ring. */
 cs_error_t cman_register_device(votequorum_handle_t votes, const char *name);
 
 #endif

@@ -239,6 +239,15 @@ static uint64_t mark_of_key(const struct cman_plan *plan)
 	return mark;
 }
 
+/*
+ * The members may need the vote of a removed <qdevice> until corosync runs with the new numbers.
+ * A quorum disk ends it at once, so that no two nodes vote with different devices.
+ */
+static bool is_qdevice_obsolete(const struct clu_conf *conf, const struct cman_info *info, int taken)
+{
+	return clu_node_child(clu_conf_root(conf), "quorumd") || (taken == CMAN_TAKE_RUNNING && !*info->arbiter);
+}
+
 int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_facts *ret, struct clu_buf *lines)
 {
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT;
@@ -260,6 +269,8 @@ int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_f
 	cman_info_end_brief(version);
 	if (ret)
 		describe(info, &ret->settings);
+	if (r >= 0 && is_qdevice_obsolete(conf, info, r) && cman_qdevice_stop(lines) < 0)
+		r = -EIO;
 	if (r == CMAN_TAKE_RUNNING && info->extra_votes && cman_last_give_back(&plan, lines) < 0)
 		r = -EIO;
 	if (r == CMAN_TAKE_RUNNING && !quorate && !info->quorate && look_around(info, &plan, lines) < 0)

@@ -10,7 +10,7 @@
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
  *   member         print the name of another node that has quorum or a newer version, or fail (for ccs_tool)
  *   qdevice        keep corosync-qdevice running; ends when that does
- *   qdevice-stop   end corosync-qdevice
+ *   qdevice-stop   end corosync-qdevice (for the cmand of 1.0, which runs until its restart)
  *   leave          take this node out of the cluster, whoever needs it: each daemon then stops safely by itself
  *   try-leave      the same, unless a daemon objects (for qdiskd)
  */

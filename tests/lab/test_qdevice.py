@@ -122,3 +122,18 @@ def test_the_device_is_removed(cluster):
     for node in cluster.lab.nodes:
         wait_for(lambda n=node: not n.pids_of("corosync-qdevice"), "corosync-qdevice to end")
         assert "Quorum device" not in cluster.said(node, "cman_tool", "status")
+
+
+def test_the_device_is_removed_while_a_node_is_away(cluster):
+    n1, n2 = cluster.lab.nodes
+    update(cluster, TWO_NODE, QDEVICE)
+    wait_status(cluster, "Expected votes: 3", "Total votes: 3")
+    lab_cluster.leave(n2)
+    n2.power_off()
+    wait_for(lambda: "Total votes: 2" in cluster.said(n1, "cman_tool", "status"), "the device's vote for n1", timeout=60)
+    cluster.wait_service(W)
+    logged = len(n1.log("rgmanager.log"))
+    update(cluster, QDEVICE, TWO_NODE)
+    wait_for(lambda: not n1.pids_of("corosync-qdevice"), "corosync-qdevice to end")
+    assert "Quorum: 1  \n" in cluster.said(n1, "cman_tool", "status")
+    assert "-> inquorate" not in n1.log("rgmanager.log")[logged:]

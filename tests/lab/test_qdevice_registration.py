@@ -123,5 +123,8 @@ def test_a_device_that_never_ran_is_reported_and_leaves_no_registration():
         update(pair, QDEVICE)
         wait_for(is_registered, "the registration")
         assert "corosync-qdevice does not run; see cmand.log" in n1.run("cman_tool", "status").out
+        n1.kill("cmand", signal.SIGTERM)
+        wait_for(lambda: not n1.pids_of("cmand"), "cmand to end")
         update(QDEVICE, pair)
+        n1.run("cmand", check=True)
         wait_for(lambda: not is_registered(), "the end of the registration")

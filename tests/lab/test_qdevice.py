@@ -130,7 +130,7 @@ def test_the_device_is_removed_while_a_node_is_away(cluster):
     wait_status(cluster, "Expected votes: 3", "Total votes: 3")
     lab_cluster.leave(n2)
     n2.power_off()
-    wait_for(lambda: "Total votes: 2" in cluster.said(n1, "cman_tool", "status"), "the device's vote for n1", timeout=60)
+    wait_for(lambda: "Total votes: 2" in cluster.said(n1, "cman_tool", "status"), "the vote for n1", timeout=60)
     cluster.wait_service(W)
     logged = len(n1.log("rgmanager.log"))
     update(cluster, QDEVICE, TWO_NODE)

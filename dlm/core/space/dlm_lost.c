@@ -112,6 +112,10 @@ void dlm_on_fenced(struct dlm *d, const struct clu_peer *p)
 
 	if (p->up && !news)
 		return;
+	/* fenced takes back a victim that has rebooted. That node's dlmd starts after its fenced. */
+	for (unsigned i = 0; i < d->n_nodes; i++)
+		if (clu_lost_victim(d->fence, d->nodes[i].nodeid) && !clu_lost_victim(news, d->nodes[i].nodeid))
+			d->nodes[i].ask_ms = d->now_ms + DLM_ASK_FENCE_MS;
 	if (d->fence)
 		hawser__fenced_news__free_unpacked(d->fence, NULL);
 	d->fence = news;

@@ -217,6 +217,12 @@ void dlm_world_fenced(struct dlm_world *w, unsigned node)
 	tell_fenced(w);
 }
 
+void dlm_world_fenced_rejoins(struct dlm_world *w)
+{
+	w->victim = 0;
+	tell_fenced(w);
+}
+
 static void start(struct dlm_world *w, unsigned node, const struct dlm_options *opt)
 {
 	struct clu_event ev = { .type = CLU_EV_START };

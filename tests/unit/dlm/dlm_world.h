@@ -64,6 +64,8 @@ void dlm_world_later(struct dlm_world *w, uint64_t ms); /* time passes; timers f
 /* The node is gone; the others notice it, and fenced makes it a victim. */
 void dlm_world_crash(struct dlm_world *w, unsigned node);
 void dlm_world_fenced(struct dlm_world *w, unsigned node);
+/* The victim has booted before its fencing ended. Its fenced is back, and its dlmd is not. */
+void dlm_world_fenced_rejoins(struct dlm_world *w);
 void dlm_world_boot(struct dlm_world *w, unsigned node); /* a new dlmd joins */
 void dlm_world_quorum(struct dlm_world *w, bool quorate);
 

@@ -232,6 +232,21 @@ static void a_returned_node_has_time_to_say_that_it_is_clean(void **state)
 	dlm_world_free(w);
 }
 
+static void a_node_whose_fenced_is_back_has_time_to_start_dlmd(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+
+	dlm_world_crash(w, 3);
+	dlm_world_later(w, DLM_ASK_FENCE_MS - 100);
+	dlm_world_fenced_rejoins(w);
+	dlm_world_later(w, DLM_ASK_FENCE_MS - 100);
+	assert_int_equal(w->asked_fence, 0);
+	dlm_world_later(w, 100);
+	assert_int_equal(w->asked_fence, 3);
+	dlm_world_free(w);
+}
+
 static void a_newcomer_waits_before_it_asks_for_a_fencing(void **state)
 {
 	unsigned p[4];
@@ -263,6 +278,7 @@ int main(void)
 		cmocka_unit_test(one_leave_stands_for_all_users_that_have_ended),
 		cmocka_unit_test(a_join_that_is_given_up_takes_no_locks_along),
 		cmocka_unit_test(a_returned_node_has_time_to_say_that_it_is_clean),
+		cmocka_unit_test(a_node_whose_fenced_is_back_has_time_to_start_dlmd),
 		cmocka_unit_test(a_newcomer_waits_before_it_asks_for_a_fencing),
 	};
 

@@ -269,7 +269,7 @@ int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_f
 	cman_info_end_brief(version);
 	if (ret)
 		describe(info, &ret->settings);
-	if (r >= 0 && is_qdevice_obsolete(conf, info, r) && cman_qdevice_stop(lines) < 0)
+	if (is_qdevice_obsolete(conf, info, r) && cman_qdevice_stop(lines) < 0)
 		r = -EIO;
 	if (r == CMAN_TAKE_RUNNING && info->extra_votes && cman_last_give_back(&plan, lines) < 0)
 		r = -EIO;

@@ -2,7 +2,7 @@
 /*
  * Keeps corosync-qdevice running while cluster.conf has <qdevice>. The child starts the program if it does not run, and ends
  * when the program does. The program itself outlives the child and cmand, so neither's restart takes the vote away.
- * A look ends the program (cman_take.c).
+ * cman_take_look() ends the program when its vote is no longer needed.
  */
 #include <string.h>
 

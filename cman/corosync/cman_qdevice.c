@@ -99,7 +99,7 @@ static void allowed_arbiter(char ret[CMAN_ARBITER_LEN])
 	clu_buf_free(&file);
 }
 
-/* The program would register at any moment. False: ask again later. The program reports other errors itself. */
+/* The program does not wait for a working ring, so its name is registered first. False: try later. It reports other errors. */
 static bool register_ahead(void)
 {
 	votequorum_handle_t votes;

@@ -262,35 +262,39 @@ static bool each_base(const struct rg_rm *rm, const struct rg_policy *p, rg_reso
 	return found;
 }
 
-struct unharmed {
+/* The programs on a mount. */
+struct users {
 	const struct change *c;
 	const char *folder;
 	const struct rg_policy *service;
-	json_t *cgroups;
+	json_t *unharmed; /* cgroups of those that keep it, or that the update removes */
+	json_t *harmed; /* cgroups of the others */
+	struct clu_buf names; /* of the others */
 };
 
-static bool note_unharmed(void *ctx, const struct rg_resource *r)
+static bool note_user(void *ctx, const struct rg_resource *r)
 {
-	const struct unharmed *u = ctx;
+	struct users *u = ctx;
 	const struct rg_policy *next;
+	char key[MOUNT_KEY_MAX];
 
 	if (!mount_is_program(NULL, r))
 		return false;
 	next = next_service(u->c, u->service, r);
-	if (next && !each_base(u->c->new_rm, next, mount_is_on, (void *)u->folder))
-		return false;
-	return note_program(u->cgroups, r);
+	if (!next || each_base(u->c->new_rm, next, mount_is_on, (void *)u->folder))
+		return note_program(u->unharmed, r);
+	clu_buf_printf(&u->names, "%s%s of %s", u->names.len ? " and " : "", mount_resource_key(r, key), u->service->name);
+	return note_program(u->harmed, r);
 }
 
-/* Of the programs on that mount which keep it, or which the update removes. */
-static json_t *cgroups_of_unharmed(const struct change *c, const char *folder)
+static struct users users_of(const struct change *c, const char *folder)
 {
-	struct unharmed u = { c, folder, c->old_rm->policies, json_array() };
+	struct users u = { c, folder, c->old_rm->policies, json_array(), json_array(), CLU_BUF_INIT };
 
 	for (; u.service < c->old_rm->policies + c->old_rm->n_policies; u.service++)
 		if (each_base(c->old_rm, u.service, mount_is_on, (void *)folder))
-			(void)rg_each_element(u.service, note_unharmed, &u);
-	return u.cgroups;
+			(void)rg_each_element(u.service, note_user, &u);
+	return u;
 }
 
 static bool note_mountpoint(void *list, const struct rg_resource *r)
@@ -353,40 +357,62 @@ struct program {
 	char key[MOUNT_KEY_MAX];
 };
 
-static bool loses_data(void *program, const struct rg_resource *mount)
+/* --force overrules the refusal for all programs. So it is advised only if none of them is seen to have the data. */
+static bool refuse_loss(const struct program *p, const struct users *u, int pid)
 {
-	const char *folder = clu_res_value(&mount->res, CLU_RES_MOUNTPOINT);
-	const struct program *p = program;
-	struct change *c = p->c;
-	struct writer w;
+	const struct change *c = p->c;
+	const struct writer own = find_writer(c,
+		json_pack("{s:s, s:b, s:O, s:b}", "folder", u->folder, "mounted", true, "programs", u->harmed, "only", true));
 
-	if (!folder || each_base(c->new_rm, p->next, mount_is_on, (void *)folder))
-		return false;
-	w = find_writer_anywhere(c, json_pack("{s:s, s:b, s:o, s:o, s:o}", "folder", folder, "mounted", true, "programs",
-					    programs_of(c->old), "unless", next_mountpoints(c, p->next), "except",
-					    cgroups_of_unharmed(c, folder)));
-	if (!w.known)
-		return refuse_unseen(c, "lose the disk", folder);
-	/* A server that was stopped by hand has no file open, and starts again before or at the unfreeze. */
-	if (!w.pid && w.examined && c->frozen && !is_seen_to_run(c, p->key)) {
-		clu_buf_printf(c->why,
-			"%s would lose the disk in %s, and %s is not seen to run on %s. A stopped server may have its data there: "
-			"start it, and repeat the update. If you know that it needs nothing on that disk, add --force",
-			c->old->name, folder, p->key, node_name(c));
-		return true;
-	}
-	if (!w.pid)
-		return false;
 	clu_buf_printf(c->why,
 		"%s would lose the disk in %s, where process %d keeps data on %s, and go on with the node's own files there: keep "
-		"that mount in the service of %s, or name the disk's service in its with=. If the process is no part of that "
-		"service, add --force. Is the data to leave the disk? ",
-		c->old->name, folder, w.pid, node_name(c), p->key);
+		"that mount in the same service, or name the disk's service in its with=. ",
+		clu_buf_text(&u->names), u->folder, own.pid ?: pid, node_name(c));
+	if (own.known && !own.pid)
+		clu_buf_printf(c->why, "If that process is no part of %s, add --force. ", clu_buf_text(&u->names));
+	clu_buf_str(c->why, "Is the data to leave the disk? ");
 	advise_stop(c);
 	clu_buf_printf(c->why, ", move the data, %sand repeat the update", c->frozen ? "unmount the disk, " : "");
 	if (!c->frozen)
 		clu_buf_printf(c->why, "; then run clusvcadm -e %s", p->next->name);
 	return true;
+}
+
+static bool has_data_on(const struct program *p, const struct users *u)
+{
+	struct change *c = p->c;
+	json_t *arguments = json_pack("{s:s, s:b, s:o, s:o, s:O}", "folder", u->folder, "mounted", true, "programs",
+		programs_of(c->old), "unless", next_mountpoints(c, p->next), "except", u->unharmed);
+	const struct writer w = find_writer_anywhere(c, arguments);
+
+	if (!w.known)
+		return refuse_unseen(c, "lose the disk", u->folder);
+	/* A server that was stopped by hand has no file open, and starts again before or at the unfreeze. */
+	if (!w.pid && w.examined && c->frozen && !is_seen_to_run(c, p->key)) {
+		clu_buf_printf(c->why,
+			"%s would lose the disk in %s, and %s is not seen to run on %s. A stopped server may have its data there: "
+			"start it, and repeat the update. If you know that it needs nothing on that disk, add --force",
+			c->old->name, u->folder, p->key, node_name(c));
+		return true;
+	}
+	return w.pid && refuse_loss(p, u, w.pid);
+}
+
+static bool loses_data(void *program, const struct rg_resource *mount)
+{
+	const char *folder = clu_res_value(&mount->res, CLU_RES_MOUNTPOINT);
+	const struct program *p = program;
+	struct users u;
+	bool loses;
+
+	if (!folder || each_base(p->c->new_rm, p->next, mount_is_on, (void *)folder))
+		return false;
+	u = users_of(p->c, folder);
+	loses = has_data_on(p, &u);
+	json_decref(u.unharmed);
+	json_decref(u.harmed);
+	clu_buf_free(&u.names);
+	return loses;
 }
 
 static bool program_loses_data(void *change, const struct rg_resource *r)

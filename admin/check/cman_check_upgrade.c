@@ -96,7 +96,7 @@ static const struct change until_last_release[] = {
 	  " self::tomcat-6 or self::postgres-8]",
 		"From its next start, this server listens on its service's addresses in place of a wildcard. Name other "
 		"addresses in its configuration if clients use them." },
-	{ "//rm//service[.//ip]//*[self::apache or self::nginx or self::named]",
+	{ "//rm//service[.//ip]//named",
 		"After an edit of a file with a wildcard listen address, or of a file that includes it, reload with "
 		"/run/hawser-resources/TYPE-NAME/reload." },
 	{ "//rm//fs",

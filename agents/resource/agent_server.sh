@@ -10,6 +10,7 @@
 #   programs       the names that the server's processes have in /proc/PID/comm
 #   stop_signals   two signals for the main process: the orderly one, and the one for when the time is up
 #   reopen         optional: a function that makes the server reopen its logs
+#   copy           optional: the first file of the configuration's copy, below $run; the others have it as their prefix
 # and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
@@ -17,7 +18,7 @@
 # It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
 
-reopen=
+reopen='' copy=''
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
 
 # A server that was started under another name of its type is the resource, and keeps its folder until its stop.
@@ -320,6 +321,7 @@ start()
 	done
 	rm -f "$run/starting"
 	[ -z "$reopen" ] || open_logs >"$run/logs"
+	watch_copy
 	watch_pid "$run/main.pid"
 }
 
@@ -336,14 +338,45 @@ offer_reload()
 	) || fail "$OCF_ERR_GENERIC" "$run/reload cannot be written"
 }
 
-# reload_with SIGNAL: for an agent with the function `configure`, which writes that copy.
-reload_with()
+# For an agent with the function `configure`, which writes that copy.
+renew_copy()
 {
 	find_processes
 	[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
 	read_addresses
 	configure
+}
+
+# reload_with SIGNAL
+reload_with()
+{
+	renew_copy
 	kill -s "$1" $main || exit "$OCF_ERR_GENERIC"
+}
+
+# From now on, the access time of the copy shows that the server has read it again.
+watch_copy()
+{
+	[ -z "$copy" ] || { touch -c -a -d @0 "$run/$copy" && : >"$run/watches-copy"; }
+}
+
+copy_digest()
+{
+	cat "$run/$copy"* 2>/dev/null | md5sum
+}
+
+# The server's own tools make it read the copy again, which may lack the edit that they are meant to load.
+complete_reload()
+{
+	[ -e "$run/watches-copy" ] && read_at=$(stat -c %X "$run/$copy" 2>/dev/null) && [ "$read_at" != 0 ] || return 0
+	[ "$(date +%s)" -gt $((read_at + 1)) ] || return 0 # the server may still be reading
+	outdated=$(copy_digest)
+	if ! (renew_copy); then
+		say warning "the server was reloaded, and keeps its former configuration: the new one has an error"
+	elif [ "$(copy_digest)" != "$outdated" ] && (reload); then
+		say notice "the server was reloaded from an outdated copy of its configuration: it is reloaded again"
+	fi
+	watch_copy
 }
 
 # ---- Stopping ----
@@ -515,6 +548,7 @@ status()
 	is_fit || fail "$OCF_ERR_GENERIC" "the server $unfit: it must be restarted"
 	check_others
 	[ -z "$reopen" ] || is_probe || reopen_rotated_logs
+	is_probe || complete_reload
 	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
 		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"
 	fi

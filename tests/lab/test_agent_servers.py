@@ -344,6 +344,22 @@ def test_reload_renews_the_copy_of_the_configuration(node, templates):
     wait_for(lambda: who_answers(node, "nginx", IPS["a"]) == "new", "the new configuration")
 
 
+@pytest.mark.parametrize("kind, file, signal", [("nginx", "x.site", "HUP"), ("apache", "x.ports", "USR1")])
+def test_a_check_completes_a_reload_by_the_servers_own_tools(node, templates, kind, file, signal):
+    resource = make_server(node, templates, kind, "a", "n", "/var/reloaded-" + kind)
+    resource.do("start")
+    sh(node, "sed -i 's/8[01]/82/g' /var/reloaded-%s/%s" % (kind, file))
+    copies = "cat /run/hawser-resources/%s-n/conf/*httpd.conf.* /run/hawser-resources/%s-n/conf/.hawser.conf.*"
+    resource.do("monitor")
+    assert ":82" not in node.run("sh", "-c", copies % (kind, kind)).out
+    sh(node, "kill -s %s $(cat /run/server.pid)" % signal)
+
+    def listens_after_check():
+        resource.do("monitor")
+        return IPS["a"] + ":82 " in sh(node, "ss -ltn")
+    wait_for(listens_after_check, "the new port")
+
+
 def test_failed_start_quotes_the_server(node, templates):
     for kind, says in (("apache", "Invalid command"), ("nginx", "unexpected"), ("postgres", "nonsense"),
                        ("mysql", "nonsense")):

@@ -42,7 +42,8 @@ agents/resource/hawser/lvm: $(srcdir)/agents/resource/hawser/lvm.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) agents/resource/hawser && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_server.sh agents/resource/apache_listen.awk \
 	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
-	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs \
+	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/server_test.sh \
+	agents/resource/ocf-shellfuncs \
 	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh agents/resource/agent_replica.sh \
 	agents/resource/postgres_replica.sh \
 	agents/resource/drbd_replica.sh agents/resource/drbd_settings.awk \
@@ -75,6 +76,7 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/preflight_volumes.h agents/resource/preflight_volumes.c \
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \
 	agents/resource/preflight_mounted.h agents/resource/preflight_mounted.c \
+	agents/resource/preflight_syntax.h agents/resource/preflight_syntax.c \
 	agents/resource/preflight_restarts.h agents/resource/preflight_restarts.c \
 	agents/resource/preflight_devices.c agents/resource/boot_units.h agents/resource/boot_units.c \
 	agents/resource/boot_record.h agents/resource/boot_record.c agents/resource/boot_former.h agents/resource/boot_former.c

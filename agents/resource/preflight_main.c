@@ -31,6 +31,7 @@
 #include "preflight_readers.h"
 #include "preflight_restarts.h"
 #include "preflight_routers.h"
+#include "preflight_syntax.h"
 #include "preflight_volumes.h"
 
 #define MAX_QUESTIONS_SIZE (16u << 20)
@@ -316,6 +317,8 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return clu_running(arguments[0]) ? CLU_A_PRESENT : CLU_A_NOT_RUNNING;
 	case CLU_Q_PORTS:
 		return preflight_ports(arguments, digest, detail);
+	case CLU_Q_SYNTAX:
+		return preflight_syntax(arguments, detail);
 	case CLU_Q_REACHABLE:
 		return preflight_reachable(arguments[0]);
 	case CLU_Q_ROOM:

@@ -26,6 +26,11 @@ static const struct mount_entry *mount_on(const char *mountpoint)
 	return mount_table_top(&mounts, path) ?: (realpath(path, real) ? mount_table_top(&mounts, real) : NULL);
 }
 
+bool preflight_is_mounted(const char *mountpoint)
+{
+	return mount_on(mountpoint) != NULL;
+}
+
 /* These types answer from memory, even if the disk hangs. */
 enum clu_answer preflight_room(const char *mountpoint)
 {

@@ -5,6 +5,7 @@
 
 #include "clu_preflight.h"
 
+bool preflight_is_mounted(const char *mountpoint);
 enum clu_answer preflight_room(const char *mountpoint);
 enum clu_answer preflight_sole_mount(const char *mountpoint, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 

@@ -100,18 +100,23 @@ static bool is_taken(const struct server *s, unsigned at, const char *list, char
 	return taken;
 }
 
-static bool site_has_changed(const char *unit)
+bool preflight_site_unit_has(const char *unit, const char *text)
 {
 	char pattern[PATH_MAX];
 	glob_t found = { 0 };
-	bool changed = false;
+	bool has = false;
 
 	snprintf(pattern, sizeof(pattern), "/etc/systemd/system/%s.service{,.d/*.conf}", unit);
 	if (!glob(pattern, GLOB_BRACE, NULL, &found))
-		for (size_t i = 0; i < found.gl_pathc && !changed; i++)
-			changed = file_has(found.gl_pathv[i], "ExecStart=") || file_has(found.gl_pathv[i], "Environment");
+		for (size_t i = 0; i < found.gl_pathc && !has; i++)
+			has = file_has(found.gl_pathv[i], text);
 	globfree(&found);
-	return changed;
+	return has;
+}
+
+static bool site_has_changed(const char *unit)
+{
+	return preflight_site_unit_has(unit, "ExecStart=") || preflight_site_unit_has(unit, "Environment");
 }
 
 enum clu_answer preflight_ports(const char *const *arguments, uint32_t *taken, char detail[CLU_PREFLIGHT_DETAIL_MAX])

@@ -30,16 +30,23 @@ static void scan_line(struct server_conf *c, char *line)
 	}
 }
 
+static void note_unread(struct server_conf *c, enum clu_answer found)
+{
+	c->incomplete = true;
+	c->has_unseen |= found != CLU_A_MISSING;
+}
+
 void server_conf_read(struct server_conf *c, const char *name)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	char path[PATH_MAX], *lines = NULL;
+	const bool is_in_bounds = c->depth < MAX_DEPTH && ++c->files <= MAX_FILES;
+	const enum clu_answer found = is_in_bounds ? preflight_file(name, path) : CLU_A_UNKNOWN;
 
-	if (c->depth < MAX_DEPTH && ++c->files <= MAX_FILES && preflight_file(name, path) == CLU_A_PRESENT &&
-		clu_store_read(path, MAX_FILE, &text) == 0)
+	if (found == CLU_A_PRESENT && clu_store_read(path, MAX_FILE, &text) == 0)
 		lines = text.data;
 	else
-		c->incomplete = true;
+		note_unread(c, found);
 	if (lines && c->opened)
 		c->opened(c->ctx, path);
 	c->depth++;
@@ -54,13 +61,16 @@ void server_conf_include(struct server_conf *c, const char *pattern, const char 
 {
 	char path[2 * PATH_MAX], folder[PATH_MAX], file[2 * PATH_MAX], *last;
 	struct dirent **entries = NULL;
+	enum clu_answer found;
 	int n;
 
 	snprintf(path, sizeof(path), "%s/%.1024s%s", *pattern == '/' ? "" : c->root, pattern + (*pattern == '/'), more);
 	last = strrchr(path, '/');
 	*last++ = '\0';
-	n = preflight_file(path, folder) == CLU_A_PRESENT ? scandir(folder, &entries, NULL, alphasort) : -1;
-	c->incomplete |= n < 0;
+	found = preflight_file(path, folder);
+	n = found == CLU_A_PRESENT ? scandir(folder, &entries, NULL, alphasort) : -1;
+	if (n < 0)
+		note_unread(c, found);
 	for (int i = 0; i < n; i++) {
 		snprintf(file, sizeof(file), "%s/%s", folder, entries[i]->d_name);
 		if (!fnmatch(last, entries[i]->d_name, FNM_PERIOD))

@@ -16,6 +16,7 @@ struct server_conf {
 	char root[PATH_MAX]; /* of relative paths */
 	unsigned files, depth;
 	bool incomplete; /* a file could not be read */
+	bool has_unseen; /* one of those may exist: it is on a disk of a service, or beyond the bounds */
 };
 
 void server_conf_read(struct server_conf *c, const char *name);

@@ -43,6 +43,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_ROOM] = "disk on",
 		[CLU_Q_SOLE_MOUNT] = "disk on",
 		[CLU_Q_PORTS] = "configuration",
+		[CLU_Q_SYNTAX] = "configuration of",
 		[CLU_Q_REACHABLE] = "server",
 		[CLU_Q_IDLE_DEVICE] = "file system on",
 		[CLU_Q_IDLE_ADDRESS] = "address",
@@ -115,6 +116,20 @@ static void explain_former(const struct clu_preflight_result *r, struct clu_buf 
 	}
 	if (atoi(r->detail))
 		clu_buf_printf(why, "; the same holds for %d more", atoi(r->detail));
+}
+
+static void explain_syntax(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
+{
+	const int len = (int)strcspn(r->detail, " ");
+	const char *place = r->detail + len + (r->detail[len] == ' ');
+	const char *test = "nginx -t";
+
+	if (!strncmp(r->detail, "apache", strlen("apache")))
+		test = "apachectl -t";
+	else if (!strncmp(r->detail, "haproxy", strlen("haproxy")))
+		test = "haproxy -c -f /etc/haproxy/haproxy.cfg";
+	clu_buf_printf(why, "%s: %.*s refuses its configuration%s%s", r->resource, len, r->detail, *place ? ": see " : "", place);
+	clu_buf_printf(remedy, "correct it, or add the file, folder or module that it names; %s says why", test);
 }
 
 /* The detail is the command that ends what is active, or the process that is in the way. */
@@ -201,6 +216,10 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 	}
 	if (r->answer == CLU_A_FORMER_UNIT || r->answer == CLU_A_FORMER_DISK) {
 		explain_former(r, why, remedy);
+		return true;
+	}
+	if (r->answer == CLU_A_SERVER_REFUSES) {
+		explain_syntax(r, why, remedy);
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

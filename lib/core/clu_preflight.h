@@ -33,6 +33,7 @@ enum clu_question {
 	CLU_Q_UNIT = 's',
 	CLU_Q_DAEMON = 'n', /* of the suite: it runs */
 	CLU_Q_PORTS = 'p', /* a server's name, its enum clu_port_flag, its options, and files: the first that exists counts */
+	CLU_Q_SYNTAX = 'y', /* a server's name, its unit, the name and the server_root of an <apache>, and files as above */
 	CLU_Q_REACHABLE = 'l', /* the cgroup or unit of a server: if it runs here, it listens on more than localhost */
 	CLU_Q_FORMER_UNITS = 'H', /* the version of cluster.conf, 0 for none: no enabled unit of a former service is down */
 	CLU_Q_FORMER_DISKS = 'K', /* the same: the node's own configuration has no disk of a former service */
@@ -88,6 +89,7 @@ enum clu_answer {
 	CLU_A_NO_VOLUME_LIST = 'V',
 	CLU_A_NOT_RUNNING = 'n',
 	CLU_A_ROUTER_REFUSES = 'L',
+	CLU_A_SERVER_REFUSES = 'y', /* the detail is the server's name, a blank, and the place of the error if that is known */
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */

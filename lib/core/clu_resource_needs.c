@@ -69,11 +69,12 @@ static const struct server {
 	const char *file_attrs, *option_attrs; /* of any of the types */
 	bool adopted; /* Hawser's agent takes over a server that runs on the resource's data */
 	bool shares; /* it can run beside the package's own */
+	bool tests; /* for CLU_Q_SYNTAX: it can test its configuration */
 } servers[] = {
-	{ "nginx", "nginx ocf:nginx", "nginx", "/etc/nginx/nginx.conf", .file_attrs = "config_file configfile" },
+	{ "nginx", "nginx ocf:nginx", "nginx", "/etc/nginx/nginx.conf", .file_attrs = "config_file configfile", .tests = true },
 	{ "apache", "apache ocf:apache", "apache2 httpd", "/etc/httpd/conf/httpd.conf\t/etc/apache2/apache2.conf",
-		.file_attrs = "config_file configfile server_root" },
-	{ "haproxy", "", "haproxy", "/etc/haproxy/haproxy.cfg", .shares = true },
+		.file_attrs = "config_file configfile server_root", .tests = true },
+	{ "haproxy", "", "haproxy", "/etc/haproxy/haproxy.cfg", .shares = true, .tests = true },
 	{ "postgres", POSTGRES " ocf:pgsql", "postgresql",
 		"/var/lib/pgsql/data/postgresql.conf\t" DEBIAN_POSTGRES "*/main/postgresql.conf", "config_file config pgdata",
 		"postmaster_options", .adopted = true },
@@ -247,6 +248,7 @@ static void need_iscsi_daemon(struct clu_needs *of)
 
 static const struct clu_need free_ports = { CLU_Q_PORTS, .origin = CLU_NEED_OF_NODE };
 static const struct clu_need not_at_boot = { .question = CLU_Q_BOOT_UNIT };
+static const struct clu_need sound_syntax = { .question = CLU_Q_SYNTAX };
 
 /*
  * The package's unit is the same server if it runs by the same files. Debian has a unit for each PostgreSQL cluster,
@@ -269,12 +271,44 @@ static void need_package_at_rest(struct clu_needs *of, const struct server *s, c
 			ask(of, not_at_boot, "%s", name);
 }
 
+static void need_packaged_syntax(struct clu_needs *of, const struct server *s, const char *unit)
+{
+	if (s->tests)
+		ask(of, sound_syntax, "%s\t%s\t" CLU_PREFLIGHT_NONE "\t" CLU_PREFLIGHT_NONE "\t%s", s->name, unit, s->files);
+}
+
+/* Another program, or options, may give the configuration another meaning. */
+static bool has_usual_command(const struct clu_needs *of)
+{
+	const char *program = value_of(of, "httpd"), *variables = value_of(of, "envfiles");
+
+	return (!program || is_among(program, "/usr/sbin/nginx /usr/sbin/apache2 /usr/sbin/httpd")) &&
+	       (!variables || !strcmp(variables, "/etc/apache2/envvars")) && !value_of(of, "httpd_options nginx_options options");
+}
+
+/* A relative file starts from Apache's root. */
+static void need_syntax(struct clu_needs *of, const struct server *s)
+{
+	const char *file = value_of(of, "config_file configfile"), *root = value_of(of, "server_root");
+	const char *name = has_type(of, "apache") ? value_of(of, "name") : NULL;
+	const bool is_relative = file ? *file != '/' : root != NULL;
+
+	if (!s->tests || !has_usual_command(of) || (is_relative && !name))
+		return;
+	if (is_relative && !root)
+		root = "/etc/httpd";
+	ask(of, sound_syntax, "%s\t" CLU_PREFLIGHT_NONE "\t%s\t%s\t%s%s%s", s->name,
+		name ?: CLU_PREFLIGHT_NONE, root ?: CLU_PREFLIGHT_NONE, is_relative ? root : "", is_relative ? "/" : "",
+		file ?: (is_relative ? "conf/httpd.conf" : s->files));
+}
+
 static void need_server(struct clu_needs *of, const struct server *s)
 {
 	const char *file = value_of(of, s->file_attrs), *options = value_of(of, s->option_attrs);
 	char flags[4] = CLU_PREFLIGHT_NONE, port[32];
 
 	need_package_at_rest(of, s, file);
+	need_syntax(of, s);
 	if ((file && *file != '/') || (of->has_ipv6 && !of->has_ipv4))
 		return;
 	if (of->is_ocf || !of->has_ipv4)
@@ -300,8 +334,10 @@ static void need_unit(struct clu_needs *of, const char *unit)
 		ask(of, free_ports, "postgres\t%c\t" CLU_PREFLIGHT_NONE "\t" DEBIAN_POSTGRES "%s/%s/postgresql.conf",
 			CLU_PORT_ADOPTS_SAME, version, name);
 	for (const struct server *s = servers; s < servers + sizeof(servers) / sizeof(servers[0]); s++)
-		if (is_among(stem, s->units))
+		if (is_among(stem, s->units)) {
 			ask(of, free_ports, "%s\t%s\t%s\t%s", s->name, flags, stem, s->files);
+			need_packaged_syntax(of, s, stem);
+		}
 }
 
 /* Do these options make the server's program read the package's configuration? */
@@ -333,6 +369,7 @@ static void need_program(struct clu_needs *of, const char *path)
 			ask(of, not_at_boot, "%s", unit);
 		ask(of, (struct clu_need){ .question = CLU_Q_RIVAL_UNIT }, "%s", program);
 		ask(of, free_ports, "%s\t%c\t" CLU_PREFLIGHT_NONE "\t%s", s->name, CLU_PORT_AS_WRITTEN, s->files);
+		need_packaged_syntax(of, s, CLU_PREFLIGHT_NONE);
 	}
 }
 

@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The server's own test decides. It runs without the service's disks and addresses, so only an error that does not depend on
+ * them counts: a wrong alarm would keep a service from a sound node.
+ */
+#include "config.h"
+
+#include "preflight_syntax.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "clu_capture.h"
+#include "clu_path.h"
+#include "mount_table.h"
+#include "preflight_mounted.h"
+#include "preflight_path.h"
+#include "preflight_ports.h"
+#include "server_conf.h"
+
+#define DEADLINE_S 2
+#define PATH_ENDS " \t\n\"':,()[]"
+
+static const struct format {
+	const char *server;
+	const char *ends; /* of a statement within a line */
+	const char *mark; /* before the first error */
+	const char *errors[16]; /* parts of those that count */
+} formats[] = {
+	{ "nginx", ";{}", "[emerg]",
+		{ "unknown ", "unexpected ", "is not terminated", "has no opening", "is not allowed here", "duplicate",
+			"invalid ", "No such file", "cannot load certificate", "key values mismatch", "is defined for" } },
+	{ "apache", "", "",
+		{ "Invalid command", "was not closed", "without matching", "Expected </", " takes ", "Illegal option",
+			"not allowed here", "cannot occur", "multiple Listeners", "No such file", "exist or is empty" } },
+	{ "haproxy", "", "[ALERT]", { "unknown keyword", "unable to stat SSL certificate", "error opening file" } },
+};
+
+struct scan {
+	const struct format *format;
+	struct server_conf conf;
+	bool is_untestable;
+	char missing[PATH_MAX]; /* a folder of logs */
+};
+
+/* A start may make what is in the other places. RHEL's httpd.service makes that certificate. */
+static bool may_appear(const char *path)
+{
+	char real[PATH_MAX];
+
+	return preflight_file(path, real) == CLU_A_UNKNOWN || mount_path_below(real, "/run") || mount_path_below(real, "/tmp") ||
+	       !strncmp(path, "/etc/pki/tls/certs/localhost.", strlen("/etc/pki/tls/certs/localhost."));
+}
+
+/* The test of nginx ends before it opens the logs. */
+static void check_log(struct scan *s, const char *log)
+{
+	char folder[PATH_MAX], real[PATH_MAX];
+
+	snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(log, '/') - log), log);
+	if (!strchr(log, '$') && !may_appear(folder) && preflight_file(folder, real) == CLU_A_MISSING)
+		memcpy(s->missing, folder, sizeof(folder));
+}
+
+static bool includes_unknown_files(const char *word, const char *value)
+{
+	const char *name = strrchr(value, '/');
+
+	return !strncasecmp(word, "include", strlen("include")) &&
+	       (strchr(value, '$') || (name && value + strcspn(value, "*?[") < name));
+}
+
+static void on_statement(void *scan, const char *word, const char *value, const char *rest)
+{
+	struct scan *s = scan;
+	char real[PATH_MAX] = "";
+
+	/* The test would use the disk, and could make its unmount fail. */
+	s->is_untestable |= *value == '/' && preflight_file(value, real) == CLU_A_UNKNOWN && preflight_is_mounted(real);
+	if (!strcmp(s->format->server, "haproxy")) {
+		s->is_untestable |= strchr(value, '$') || strstr(rest, "${"); /* its unit sets the variables */
+		return;
+	}
+	s->is_untestable |= includes_unknown_files(word, value);
+	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log")))
+		check_log(s, value);
+	server_conf_follow_web(&s->conf, word, value);
+}
+
+static bool counts(const struct format *format, const char *error)
+{
+	bool is_listed = false;
+	char path[PATH_MAX];
+
+	for (const char *const *part = format->errors; *part; part++)
+		is_listed |= strstr(error, *part) != NULL;
+	for (const char *p = error; is_listed && (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
+		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, PATH_ENDS), p);
+		is_listed = !may_appear(path);
+	}
+	return is_listed && !strstr(error, "hawser_end_of_test");
+}
+
+/* The innermost FILE:LINE, else the first file. The rest of the message may quote a password. */
+static void name_place(const char *error, char ret[PATH_MAX])
+{
+	unsigned line;
+
+	*ret = '\0';
+	for (const char *p = error; (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
+		const int len = (int)strcspn(p, PATH_ENDS);
+
+		if (p == error || !strchr(PATH_ENDS, p[-1]))
+			continue;
+		if (p[len] == ':' && p[len + 1] != ' ' && sscanf(p + len, ":%u", &line) == 1)
+			snprintf(ret, PATH_MAX, "%.*s:%u", len, p, line);
+		else if (!*ret)
+			snprintf(ret, PATH_MAX, "%.*s", len, p);
+	}
+	for (const char *p = error; (p = strstr(p, "on line ")); p++) {
+		int at = 0;
+
+		if (sscanf(p, "on line %u of %n", &line, &at) == 1 && at)
+			snprintf(ret, PATH_MAX, "%.*s:%u", (int)strcspn(p + at, PATH_ENDS), p + at, line);
+	}
+}
+
+static bool fails_test(const struct format *format, const char *const *argv, char place[PATH_MAX])
+{
+	struct clu_buf said = CLU_BUF_INIT;
+	char *error = clu_capture(argv, DEADLINE_S, NULL, &said) == 1 && said.data ? strstr(said.data, format->mark) : NULL;
+	bool refuses;
+
+	if (error && *format->mark)
+		error[strcspn(error, "\n")] = '\0';
+	else if (error) /* Apache's warnings come first. */
+		error = strstr(error, "Syntax error on line") ?: strstr(error, "No such file or directory: AH");
+	refuses = error && counts(format, error);
+	if (refuses)
+		name_place(error, place);
+	clu_buf_free(&said);
+	return refuses;
+}
+
+static const char *or_empty(const char *argument)
+{
+	return argument && strcmp(argument, CLU_PREFLIGHT_NONE) != 0 ? argument : "";
+}
+
+static bool has_other_command(const char *unit)
+{
+	return *unit && (preflight_site_unit_has(unit, "ExecStart") || preflight_site_unit_has(unit, "Environment"));
+}
+
+enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	struct scan s = { .conf = { on_statement, .ctx = &s } };
+	const char *unit = or_empty(arguments[1]), *name = or_empty(arguments[2]), *root = or_empty(arguments[3]);
+	const char *const *file = arguments + 4;
+	enum clu_answer answer = CLU_A_MISSING;
+	char script[PATH_MAX], place[PATH_MAX];
+	bool refuses;
+
+	for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++)
+		if (!strcmp(arguments[0], formats[i].server))
+			s.format = &formats[i];
+	while (*file && (answer = preflight_file(*file, place)) == CLU_A_MISSING)
+		file++;
+	if (!s.format || answer != CLU_A_PRESENT || strpbrk(*file, "\"\\*?[") || has_other_command(unit))
+		return CLU_A_UNKNOWN;
+	s.conf.ends = s.format->ends;
+	if (*root)
+		snprintf(s.conf.root, sizeof(s.conf.root), "%s", root);
+	else
+		snprintf(s.conf.root, sizeof(s.conf.root), "%.*s", (int)(strrchr(*file, '/') - *file), *file);
+	server_conf_read(&s.conf, *file);
+	if (s.is_untestable || s.conf.has_unseen)
+		return CLU_A_UNKNOWN;
+	snprintf(script, sizeof(script), "%s/resource/server_test.sh", clu_path(CLU_PATH_LIBEXEC));
+	refuses = fails_test(s.format, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
+	if (!refuses && !*s.missing)
+		return CLU_A_UNKNOWN;
+	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s %.90s", s.format->server, refuses ? place : s.missing);
+	return CLU_A_SERVER_REFUSES;
+}

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A configuration that a web server would refuse on the standby is found before the service moves."""
+import os
+
+import pytest
+from hawserlab.lab_agents import sh
+from test_probes import DISK, IP, NGINX, booted_pair, problems  # noqa: F401
+from test_probes_owner import run_on_first
+
+pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+TLS = "server { listen 443 ssl; ssl_certificate %s; ssl_certificate_key /etc/x.key; }"
+SSL = "".join("LoadModule {0}_module /usr/lib/apache2/modules/mod_{0}.so\n".format(name)
+              for name in ("socache_shmcb", "ssl"))
+# A file, texts with the place that is named, and texts that only the service's disk or start makes right.
+OF_NGINX = ("/etc/nginx/conf.d/x.conf",
+            {"secret;": "{}:1", "\nserver {": "{}:2", TLS % "/etc/x.pem": "/etc/x.pem", "include /etc/none;": "{}:1",
+             "access_log /var/log/site/log;": "/var/log/site"},
+            [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
+             "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
+             "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
+OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
+             {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
+              "ErrorLog /var/log/site/log": "/var/log/site/"},
+             [SSL + "SSLCertificateFile /var/link/x.pem", "ErrorLog /var/my-data/logs/log",
+              "DocumentRoot /var/my-data/www", "IncludeOptional /var/my-data/*.load\nSSLEngine off"])
+
+
+@pytest.mark.parametrize("server, texts", [(NGINX, OF_NGINX), ('<nginx name="web"/>', OF_NGINX),
+                                           ('<apache name="web"/>', OF_APACHE),
+                                           ('<script name="web" file="/etc/init.d/apache2"/>', OF_APACHE)])
+def test_a_standby_whose_server_would_refuse_its_configuration_is_a_problem(cluster, server, texts):
+    n1, n2 = run_on_first(cluster, DISK + IP + server)
+    file, wrong, right = texts
+    sh(n2, "ln -s my-data /var/link")
+    for text, place in wrong.items():
+        n2.write(file, text)
+        said = problems(n1)
+        assert "refuses its configuration: see " + place.format(file) in said and "secret" not in said, text
+    done = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
+    assert done.code and "refuses its configuration" in done.err, done
+    for text in right:
+        n2.write(file, text)
+        assert "No problems" in problems(n1), text
+    assert n2.run("test", "-e", "/var/log/nginx/unmade").code and not sh(n2, "ls -A /var/my-data")
+    sh(n2, "rm %s; clusvcadm -r s -m n2" % file)
+
+
+def test_haproxy_is_tested_on_the_owner_too(cluster):
+    n1, n2 = cluster.lab.nodes
+    for node in n1, n2:
+        node.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n")
+    run_on_first(cluster, IP + '<systemd name="proxy" unit="haproxy"/>')
+    assert "No problems" in problems(n2)
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
+    assert "haproxy refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)

@@ -357,7 +357,7 @@ struct program {
 	char key[MOUNT_KEY_MAX];
 };
 
-/* --force overrules the refusal for all programs. So it is advised only if none of them is seen to have the data. */
+/* --force is not advised: it would overrule the refusals for all other processes and disks too. */
 static bool refuse_loss(const struct program *p, const struct users *u, int pid)
 {
 	const struct change *c = p->c;
@@ -369,12 +369,16 @@ static bool refuse_loss(const struct program *p, const struct users *u, int pid)
 		"that mount in the same service, or name the disk's service in its with=. ",
 		clu_buf_text(&u->names), u->folder, own.pid ?: pid, node_name(c));
 	if (own.known && !own.pid)
-		clu_buf_printf(c->why, "If that process is no part of %s, add --force. ", clu_buf_text(&u->names));
-	clu_buf_str(c->why, "Is the data to leave the disk? ");
+		clu_buf_printf(c->why,
+			"\"systemctl status %d\" names that process. If it is no part of a service, only end it. Is it a server that "
+			"keeps the disk, or is the data to leave the disk? ",
+			pid);
+	else
+		clu_buf_str(c->why, "Is the data to leave the disk? ");
 	advise_stop(c);
-	clu_buf_printf(c->why, ", move the data, %sand repeat the update", c->frozen ? "unmount the disk, " : "");
+	clu_buf_printf(c->why, ", move the data that leaves, %sand repeat the update", c->frozen ? "unmount the disk, " : "");
 	if (!c->frozen)
-		clu_buf_printf(c->why, "; then run clusvcadm -e %s", p->next->name);
+		clu_buf_printf(c->why, "; then run clusvcadm -e %s", (c->new ?: p->next)->name);
 	return true;
 }
 

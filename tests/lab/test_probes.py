@@ -363,7 +363,7 @@ def test_a_server_keeps_the_disk_of_another_service_and_after_work_by_hand(clust
     wait_for(lambda: "runs as it was defined before" in sh(n2, "clusvcadm --why d"), "the deferral")
 
 
-def test_force_is_advised_only_for_a_process_of_no_program_that_loses_the_disk(cluster):
+def test_a_refusal_names_the_programs_that_lose_the_disk(cluster):
     n1, n2 = cluster.lab.nodes
     writer, idle = '<systemd name="w" unit="writer"/>', '<systemd name="i" unit="idle"/>'
     for node in n1, n2:
@@ -374,13 +374,15 @@ def test_force_is_advised_only_for_a_process_of_no_program_that_loses_the_disk(c
     cluster.wait_service("service:s", owner="n1")
     sh(n1, "systemd-run -p StandardOutput=append:/var/my-data/by-hand sleep 1000")
     said = put(n2, idle + writer).err
-    assert "systemd:i of service:s and systemd:w of service:s would lose the disk" in said and "--force" not in said
+    assert "systemd:i of service:s and systemd:w of service:s would lose the disk" in said, said
+    assert "--force" not in said and "only end it" not in said, said
     text = n1.read(lab_conf.CLUSTER_CONF)
     text = re.sub("<service .*</service>", '<service name="s">%s</service><service name="t">%s</service>'
                   % (DISK + writer, idle), text, flags=re.S)
     n2.write("/var/next.conf", re.sub(r'config_version="\d+"', 'config_version="99"', text))
     said = n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf").err
-    assert "If that process is no part of systemd:i of service:s, add --force" in said, said
+    assert "ccs_tool: systemd:i of service:s would lose" in said and "only end it" in said, said
+    assert "--force" not in said and "clusvcadm -e service:s" in said, said
 
 
 def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(cluster):

@@ -65,12 +65,7 @@ def reviewed(admin: Admin, node: Any, path: str) -> Iterator[None]:
                                % (", ".join(review["services"]) or "no service", ", ".join(sorted(touched - named))))
 
 
-DISABLE_FIRST = r"(?:hide data|has not told) .* Run clusvcadm -d (\S+),"
-FORCE_IF_FOREIGN = r"would lose the disk .* If that process is no part of .*, add --force"
-
-
-def corrects(admin: Admin, node: Any, path: str) -> bool:
-    return life_file.is_right(life_file.parse(node.read(path)), admin.site.shape, admin.site.numbers())
+DISABLE_FIRST = r"(?:hide data|has not told|keeps the disk, or) .* Run clusvcadm -d (\S+),"
 
 
 def return_to_disk(admin: Admin, node: Any, result: Any, argv: tuple[str, ...]) -> Any:
@@ -98,10 +93,6 @@ def change(admin: Admin, node: Any, *argv: str) -> bool:
         result = admin.type(node, *argv[:2], "--lax", *argv[2:])
     if result.code != 0 and argv[:2] == ("ccs_tool", "update") and not admin.site.file_is_right():
         result = return_to_disk(admin, node, result, argv)
-        # The corrected file gives each server its own disk, so that process is of a server that keeps the disk.
-        if result.code != 0 and re.search(FORCE_IF_FOREIGN, result.err) and corrects(admin, node, argv[-1]):
-            admin.log("a tool on %s advises: ccs_tool update --force" % node.name)
-            result = admin.type(node, *argv[:2], "--force", *argv[2:])
     if not admin.quiet:
         admin.unsure = True
     if result.code == 0:

@@ -14,6 +14,7 @@
 # and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
+#   generation     with `copy`: prints lines that are all new after a reload
 # If its type has several names, it lists them in $type_names, and defines has_our_data PID.
 # It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
@@ -321,7 +322,7 @@ start()
 	done
 	rm -f "$run/starting"
 	[ -z "$reopen" ] || open_logs >"$run/logs"
-	watch_copy
+	watch_reloads
 	watch_pid "$run/main.pid"
 }
 
@@ -351,13 +352,24 @@ renew_copy()
 reload_with()
 {
 	renew_copy
+	: >"$run/own-reload"
 	kill -s "$1" $main || exit "$OCF_ERR_GENERIC"
 }
 
-# From now on, the access time of the copy shows that the server has read it again.
-watch_copy()
+watch_reloads()
 {
-	[ -z "$copy" ] || { touch -c -a -d @0 "$run/$copy" && : >"$run/watches-copy"; }
+	[ -z "$copy" ] || { generation >"$run/generation" && touch -c -a -d @0 "$run/$copy" && rm -f "$run/own-reload"; }
+}
+
+has_new_generation()
+{
+	now_running=$(generation) && [ -n "$now_running" ] && ! printf '%s\n' "$now_running" | grep -qxFf "$run/generation"
+}
+
+# Both signs are needed: other programs read the copy too, and a worker may crash.
+has_reloaded()
+{
+	[ "$(stat -c %X "$run/$copy" 2>/dev/null || echo 0)" != 0 ] && has_new_generation
 }
 
 copy_digest()
@@ -368,15 +380,20 @@ copy_digest()
 # The server's own tools make it read the copy again, which may lack the edit that they are meant to load.
 complete_reload()
 {
-	[ -e "$run/watches-copy" ] && read_at=$(stat -c %X "$run/$copy" 2>/dev/null) && [ "$read_at" != 0 ] || return 0
-	[ "$(date +%s)" -gt $((read_at + 1)) ] || return 0 # the server may still be reading
-	outdated=$(copy_digest)
-	if ! (renew_copy); then
-		say warning "the server was reloaded, and keeps its former configuration: the new one has an error"
-	elif [ "$(copy_digest)" != "$outdated" ] && (reload); then
-		say notice "the server was reloaded from an outdated copy of its configuration: it is reloaded again"
+	if [ ! -s "$run/generation" ] || { [ -e "$run/own-reload" ] && has_new_generation; }; then
+		watch_reloads
+	elif [ -e "$run/own-reload" ]; then
+		# The server has refused the copy. A later reload must find the correction there.
+		[ -z "$(find "$run/own-reload" ! -newermt '5 seconds ago')" ] || (renew_copy)
+	elif has_reloaded; then
+		outdated=$(copy_digest)
+		(renew_copy) || say warning "the server was reloaded, and keeps its former configuration: the new one has an error"
+		renewed=$(copy_digest)
+		watch_reloads
+		[ "$renewed" = "$outdated" ] || ! (reload) ||
+			say notice "the server was reloaded from an outdated copy of its configuration: it is asked to reload again"
 	fi
-	watch_copy
+	return 0
 }
 
 # ---- Stopping ----
@@ -548,7 +565,7 @@ status()
 	is_fit || fail "$OCF_ERR_GENERIC" "the server $unfit: it must be restarted"
 	check_others
 	[ -z "$reopen" ] || is_probe || reopen_rotated_logs
-	is_probe || complete_reload
+	[ -z "$copy" ] || is_probe || complete_reload
 	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
 		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"
 	fi

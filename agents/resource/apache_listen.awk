@@ -58,7 +58,8 @@ function copy(file,    lines, count, at, text, changed, new, parts, n, i, one, d
 		for (i = 1; i <= n; i++) {
 			one = copy(parts[i])
 			differs = differs || one != path[parts[i]]
-			new = new "Include " quoted(one) "\n"
+			# A graceful restart would end the server if a2dissite has removed the file.
+			new = new "IncludeOptional " quoted(one) "\n"
 		}
 		changed = changed || differs
 		text = text (differs ? new : lines[at] "\n")

@@ -349,15 +349,48 @@ def test_a_check_completes_a_reload_by_the_servers_own_tools(node, templates, ki
     resource = make_server(node, templates, kind, "a", "n", "/var/reloaded-" + kind)
     resource.do("start")
     sh(node, "sed -i 's/8[01]/82/g' /var/reloaded-%s/%s" % (kind, file))
-    copies = "cat /run/hawser-resources/%s-n/conf/*httpd.conf.* /run/hawser-resources/%s-n/conf/.hawser.conf.*"
-    resource.do("monitor")
-    assert ":82" not in node.run("sh", "-c", copies % (kind, kind)).out
+    copies = "cd /run/hawser-resources/%s-n/conf; cat httpd.conf* .hawser.conf*" % kind
+    for _ in range(2):  # to read the copy is no reload
+        resource.do("monitor")
+        assert ":82" not in node.run("sh", "-c", copies).out
     sh(node, "kill -s %s $(cat /run/server.pid)" % signal)
 
     def listens_after_check():
         resource.do("monitor")
         return IPS["a"] + ":82 " in sh(node, "ss -ltn")
     wait_for(listens_after_check, "the new port")
+
+    sh(node, "sed -i 's/82/83/g' /var/reloaded-%s/%s" % (kind, file))
+
+    def has_seen_its_own_reload():
+        resource.do("monitor")
+        return node.run("test", "-e", "/run/hawser-resources/%s-n/own-reload" % kind).code
+    wait_for(has_seen_its_own_reload, "a check after the second reload")
+    assert ":83" not in node.run("sh", "-c", copies).out
+
+
+def test_a_copy_that_nginx_has_refused_gets_the_correction(node, templates):
+    resource = make_server(node, templates, "nginx", "a", "n", "/var/refused")
+    resource.do("start")
+    sh(node, "sed -i 's/return/retrun/' /var/refused/x.site; /run/hawser-resources/nginx-n/reload")
+    wait_for(lambda: "retrun" in node.read("/var/log/nginx.log"), "the refusal")
+    sh(node, "sed -i \"s/retrun/return/; s/'a'/new/\" /var/refused/x.site")
+
+    def is_loaded():
+        resource.do("monitor")
+        sh(node, "kill -s HUP $(cat /run/server.pid)")
+        return who_answers(node, "nginx", IPS["a"]) == "new"
+    wait_for(is_loaded, "the correction")
+
+
+def test_apache_survives_a_graceful_restart_without_a_site(node, templates):
+    resource = make_server(node, templates, "apache", "a", "n", "/var/disabled")
+    node.write("/var/disabled/y.ports", "Timeout 9\n")
+    resource.do("start")
+    first = sh(node, "stat -c %y /run/server.pid")
+    sh(node, "rm /var/disabled/y.ports; kill -s USR1 $(cat /run/server.pid)")
+    wait_for(lambda: node.run("stat", "-c", "%y", "/run/server.pid").out != first, "the restart")
+    resource.do("monitor", OCF_CHECK_LEVEL=10)
 
 
 def test_failed_start_quotes_the_server(node, templates):

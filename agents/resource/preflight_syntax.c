@@ -7,6 +7,7 @@
 
 #include "preflight_syntax.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -30,11 +31,16 @@ static const struct format {
 } formats[] = {
 	{ "nginx", ";{}", "[emerg]",
 		{ "unknown ", "unexpected ", "is not terminated", "has no opening", "is not allowed here", "duplicate",
-			"invalid ", "No such file", "cannot load certificate", "key values mismatch", "is defined for" } },
+			"invalid ", "No such file", "cannot load certificate", "key values mismatch", "is defined for",
+			"getpwnam", "could not build", "_compile() failed" } },
 	{ "apache", "", "",
 		{ "Invalid command", "was not closed", "without matching", "Expected </", " takes ", "Illegal option",
-			"not allowed here", "cannot occur", "multiple Listeners", "No such file", "exist or is empty" } },
-	{ "haproxy", "", "[ALERT]", { "unknown keyword", "unable to stat SSL certificate", "error opening file" } },
+			"not allowed here", "cannot occur", "multiple Listeners", "No such file", "exist or is empty",
+			"Unknown Auth", "must be On or Off", "bad user name" } },
+	{ "haproxy", "", "[ALERT]",
+		{ "unknown keyword", "unknown option", "Missing LF", "unable to find required", "no such ACL",
+			"unable to stat SSL certificate", "No Private Key", "error opening file", "failed to open pattern file",
+			"open the ca-file" } },
 };
 
 struct scan {
@@ -71,18 +77,32 @@ static bool includes_unknown_files(const char *word, const char *value)
 	       (strchr(value, '$') || (name && value + strcspn(value, "*?[") < name));
 }
 
+/* The test would use the disk, and could make its unmount fail. */
+static bool names_mounted_disk(const char *words)
+{
+	char path[PATH_MAX], real[PATH_MAX] = "";
+
+	for (const char *p = words; (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
+		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, PATH_ENDS), p);
+		if (preflight_file(path, real) == CLU_A_UNKNOWN && preflight_is_mounted(real))
+			return true;
+	}
+	return false;
+}
+
 static void on_statement(void *scan, const char *word, const char *value, const char *rest)
 {
 	struct scan *s = scan;
-	char real[PATH_MAX] = "";
 
-	/* The test would use the disk, and could make its unmount fail. */
-	s->is_untestable |= *value == '/' && preflight_file(value, real) == CLU_A_UNKNOWN && preflight_is_mounted(real);
+	s->is_untestable |= names_mounted_disk(value) || names_mounted_disk(rest);
 	if (!strcmp(s->format->server, "haproxy")) {
-		s->is_untestable |= strchr(value, '$') || strstr(rest, "${"); /* its unit sets the variables */
+		/* Its unit sets the variables. A message names a relative path without its base. */
+		s->is_untestable |= strchr(value, '$') || strstr(rest, "${") || !strcmp(word, "default-path");
 		return;
 	}
-	s->is_untestable |= includes_unknown_files(word, value);
+	/* ModSecurity creates its logs during the test. */
+	s->is_untestable |= includes_unknown_files(word, value) ||
+			    (!fnmatch("Sec*Log*", word, 0) && *value == '/' && may_appear(value));
 	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log")))
 		check_log(s, value);
 	server_conf_follow_web(&s->conf, word, value);
@@ -96,7 +116,7 @@ static bool counts(const struct format *format, const char *error)
 	for (const char *const *part = format->errors; *part; part++)
 		is_listed |= strstr(error, *part) != NULL;
 	for (const char *p = error; is_listed && (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
-		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, PATH_ENDS), p);
+		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, p > error && strchr("\"'", p[-1]) ? "\"'" : PATH_ENDS), p);
 		is_listed = !may_appear(path);
 	}
 	return is_listed && !strstr(error, "hawser_end_of_test");
@@ -126,6 +146,16 @@ static void name_place(const char *error, char ret[PATH_MAX])
 	}
 }
 
+/* Its warnings come first. A variable that has no value here may get one at a start. */
+static char *error_of_apache(char *output)
+{
+	char *error = strstr(output, "Syntax error on line") ?: strstr(output, "No such file or directory: AH");
+
+	if (strstr(output, "${"))
+		return NULL;
+	return error ?: strstr(output, "bad user name");
+}
+
 static bool fails_test(const struct format *format, const char *const *argv, char place[PATH_MAX])
 {
 	struct clu_buf said = CLU_BUF_INIT;
@@ -134,8 +164,8 @@ static bool fails_test(const struct format *format, const char *const *argv, cha
 
 	if (error && *format->mark)
 		error[strcspn(error, "\n")] = '\0';
-	else if (error) /* Apache's warnings come first. */
-		error = strstr(error, "Syntax error on line") ?: strstr(error, "No such file or directory: AH");
+	else if (error)
+		error = error_of_apache(error);
 	refuses = error && counts(format, error);
 	if (refuses)
 		name_place(error, place);
@@ -148,9 +178,15 @@ static const char *or_empty(const char *argument)
 	return argument && strcmp(argument, CLU_PREFLIGHT_NONE) != 0 ? argument : "";
 }
 
-static bool has_other_command(const char *unit)
+/* The site's changes to the unit may give the server other arguments or files. */
+static bool is_changed(const char *unit)
 {
-	return *unit && (preflight_site_unit_has(unit, "ExecStart") || preflight_site_unit_has(unit, "Environment"));
+	static const char *const settings[] = { "ExecStart", "Environment", "Directory=", "Bind", "Credential" };
+
+	for (size_t i = 0; *unit && i < sizeof(settings) / sizeof(settings[0]); i++)
+		if (preflight_site_unit_has(unit, settings[i]))
+			return true;
+	return false;
 }
 
 enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_PREFLIGHT_DETAIL_MAX])
@@ -167,7 +203,7 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 			s.format = &formats[i];
 	while (*file && (answer = preflight_file(*file, place)) == CLU_A_MISSING)
 		file++;
-	if (!s.format || answer != CLU_A_PRESENT || strpbrk(*file, "\"\\*?[") || has_other_command(unit))
+	if (!s.format || answer != CLU_A_PRESENT || strpbrk(*file, "\"\\*?[") || is_changed(unit))
 		return CLU_A_UNKNOWN;
 	s.conf.ends = s.format->ends;
 	if (*root)
@@ -181,6 +217,8 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 	refuses = fails_test(s.format, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
 	if (!refuses && !*s.missing)
 		return CLU_A_UNKNOWN;
-	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s %.90s", s.format->server, refuses ? place : s.missing);
+	if (!refuses)
+		memcpy(place, s.missing, sizeof(place));
+	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%.90s", *place ? place : *file);
 	return CLU_A_SERVER_REFUSES;
 }

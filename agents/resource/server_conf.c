@@ -73,7 +73,7 @@ void server_conf_include(struct server_conf *c, const char *pattern, const char 
 		note_unread(c, found);
 	for (int i = 0; i < n; i++) {
 		snprintf(file, sizeof(file), "%s/%s", folder, entries[i]->d_name);
-		if (!fnmatch(last, entries[i]->d_name, FNM_PERIOD))
+		if (!fnmatch(*last ? last : "*", entries[i]->d_name, FNM_PERIOD))
 			server_conf_read(c, file);
 		free(entries[i]);
 	}

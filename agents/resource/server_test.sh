@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Runs a server's own test of its configuration, for hawser-preflight. The test creates no file and binds no port.
+# Runs a server's own test of its configuration, for hawser-preflight. The test binds no port.
 # Not executable, so that nobody takes it for an agent.
 #
 #   sh server_test.sh nginx|apache|haproxy FILE [NAME [SERVER_ROOT]]     NAME: of an <apache>
@@ -28,9 +28,15 @@ apache)
 	export APACHE_RUN_DIR=/run
 	[ -x /usr/sbin/httpd ] && server=/usr/sbin/httpd || server=/usr/sbin/apache2
 	# The ServerName spares a DNS query.
-	exec $server -t -C 'ServerName localhost' ${name:+-DSTATUS "-D$name"} ${root:+-d "$root"} -f "$config"
+	set -- -t -C 'ServerName localhost' ${root:+-d "$root"} -f "$config"
+	[ -z "$name" ] || exec $server -DSTATUS "-D$name" "$@"
+	# shellcheck disable=SC2086 # as apache2ctl does
+	exec $server $APACHE_ARGUMENTS "$@"
 	;;
 haproxy)
+	# The package's unit would read other files.
+	grep -qsE '^[[:space:]]*(CONFIG|CFGDIR|EXTRAOPTS|OPTIONS)=.*/' /etc/default/haproxy /etc/sysconfig/haproxy && exit 2
+	[ -z "$(ls /etc/haproxy/conf.d 2>/dev/null)" ] || exit 2
 	exec /usr/sbin/haproxy -c -f "$config"
 	;;
 esac

@@ -118,20 +118,6 @@ static void explain_former(const struct clu_preflight_result *r, struct clu_buf 
 		clu_buf_printf(why, "; the same holds for %d more", atoi(r->detail));
 }
 
-static void explain_syntax(const struct clu_preflight_result *r, struct clu_buf *why, struct clu_buf *remedy)
-{
-	const int len = (int)strcspn(r->detail, " ");
-	const char *place = r->detail + len + (r->detail[len] == ' ');
-	const char *test = "nginx -t";
-
-	if (!strncmp(r->detail, "apache", strlen("apache")))
-		test = "apachectl -t";
-	else if (!strncmp(r->detail, "haproxy", strlen("haproxy")))
-		test = "haproxy -c -f /etc/haproxy/haproxy.cfg";
-	clu_buf_printf(why, "%s: %.*s refuses its configuration%s%s", r->resource, len, r->detail, *place ? ": see " : "", place);
-	clu_buf_printf(remedy, "correct it, or add the file, folder or module that it names; %s says why", test);
-}
-
 /* The detail is the command that ends what is active, or the process that is in the way. */
 static void advise(const struct clu_preflight_result *r, const char *usual, struct clu_buf *remedy)
 {
@@ -219,7 +205,8 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		return true;
 	}
 	if (r->answer == CLU_A_SERVER_REFUSES) {
-		explain_syntax(r, why, remedy);
+		clu_buf_printf(why, "%s: the server refuses its configuration: see %s", r->resource, r->detail);
+		clu_buf_str(remedy, "correct it, or add the file, folder, module or user that it names");
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -353,6 +353,14 @@ static bool runs_as_packaged(const struct server *s, const char *options)
 	return names_file;
 }
 
+/* Of HAProxy: -f adds a file, and -C changes the folder. */
+static bool has_one_file(const char *options)
+{
+	const char *first = strstr(options ?: "", "-f ");
+
+	return first && !strstr(first + 1, "-f ") && !strstr(options, "-C ") && !strstr(options, "-- ");
+}
+
 /*
  * The agent "anything" knows only the process that it has started. HAProxy binds a port that is in use, so the package's unit
  * would answer clients beside it, and through each restart.
@@ -369,7 +377,8 @@ static void need_program(struct clu_needs *of, const char *path)
 			ask(of, not_at_boot, "%s", unit);
 		ask(of, (struct clu_need){ .question = CLU_Q_RIVAL_UNIT }, "%s", program);
 		ask(of, free_ports, "%s\t%c\t" CLU_PREFLIGHT_NONE "\t%s", s->name, CLU_PORT_AS_WRITTEN, s->files);
-		need_packaged_syntax(of, s, CLU_PREFLIGHT_NONE);
+		if (s->shares && has_one_file(value_of(of, "cmdline_options")))
+			need_packaged_syntax(of, s, CLU_PREFLIGHT_NONE);
 	}
 }
 

@@ -20,9 +20,10 @@ OF_NGINX = ("/etc/nginx/conf.d/x.conf",
              "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
-              "ErrorLog /var/log/site/log": "/var/log/site/"},
+              "ErrorLog /var/log/site/log": "/var/log/site/", "<Location />\nRequire none\n</Location>": "{}:2"},
              [SSL + "SSLCertificateFile /var/link/x.pem", "ErrorLog /var/my-data/logs/log",
-              "DocumentRoot /var/my-data/www", "IncludeOptional /var/my-data/*.load\nSSLEngine off"])
+              "DocumentRoot /var/my-data/www", "IncludeOptional /var/my-data/*.load\nSSLEngine off",
+              "ErrorLog ${LOGS}/log"])
 
 
 @pytest.mark.parametrize("server, texts", [(NGINX, OF_NGINX), ('<nginx name="web"/>', OF_NGINX),
@@ -52,4 +53,15 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     run_on_first(cluster, IP + '<systemd name="proxy" unit="haproxy"/>')
     assert "No problems" in problems(n2)
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
-    assert "haproxy refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)
+    assert "refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)
+    n1.write("/etc/default/haproxy", 'CONFIG="/etc/haproxy/site.cfg"\n')
+    assert "No problems" in problems(n2)
+
+
+def test_what_a_unit_provides_raises_no_alarm(cluster):
+    n1, n2 = run_on_first(cluster, IP + NGINX)
+    n2.write("/etc/nginx/conf.d/x.conf", "access_log /var/log/shop/log;")
+    assert "see /var/log/shop" in problems(n1)
+    sh(n2, "mkdir -p /etc/systemd/system/nginx.service.d")
+    n2.write("/etc/systemd/system/nginx.service.d/x.conf", "[Service]\nLogsDirectory=shop\n")
+    assert "No problems" in problems(n1)

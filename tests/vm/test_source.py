@@ -13,7 +13,7 @@ pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 
 def test_clone_installs_below_usr_local(tmp_path):
     clone, install = re.findall(r"^    (git clone .*|autoreconf .*)$", vm_packages.readme(), re.M)
-    vm_kernel.command(["git", "clone", "-q", "--bare", vm_packages.TOP, str(tmp_path / "hawser.git")])
+    vm_kernel.command(["git", "clone", "-q", "--bare", "--no-local", vm_packages.TOP, str(tmp_path / "hawser.git")])
     try:
         debian = vm_debian.tree("source", ["git", "ca-certificates", "corosync", *vm_packages.build_depends()])
     except Missing as error:

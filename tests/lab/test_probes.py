@@ -168,7 +168,7 @@ def test_systemd_does_not_bring_a_stopped_server_back(cluster, resource, started
         sh(n1, "ccs_tool maintenance on; systemctl start nginx")
     put(n1, web[resource])
     if started_by == "unit":
-        sh(n1, "ccs_tool maintenance off")
+        sh(n1, "ccs_tool maintenance off --wait")
     cluster.wait_service("service:s", owner="n1")
     n1.run("systemctl", "start", "nginx")
     assert state() == {"cluster": "auto-restart", "unit": "running"}[started_by]

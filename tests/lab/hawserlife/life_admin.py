@@ -172,6 +172,8 @@ class Admin:
         running = self.running()
         status = running and self.ask_json(running[0], "clustat") or {}
         present = {n["name"] for n in status.get("nodes", ()) if n["rgmanager"]} & {node.name for node in running}
+        if self.site.shape.fencing == "watchdog":  # it resets a node whose fenced has died
+            present &= {name for name, found in self.judge.look().items() if "fenced" in found.daemons}
         return [node.name for node in self.site.members
                 if node.name not in present or node.bmc.record()[-1][1] == "power off requested"]
 

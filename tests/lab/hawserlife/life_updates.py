@@ -65,7 +65,7 @@ def reviewed(admin: Admin, node: Any, path: str) -> Iterator[None]:
                                % (", ".join(review["services"]) or "no service", ", ".join(sorted(touched - named))))
 
 
-DISABLE_FIRST = r"(?:hide data|has not told|keeps the disk, or) .* Run clusvcadm -d (\S+),"
+DISABLE_FIRST = r"(?:hide data|has not told) .* Run clusvcadm -d (\S+),"
 
 
 def return_to_disk(admin: Admin, node: Any, result: Any, argv: tuple[str, ...]) -> Any:

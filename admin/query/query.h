@@ -32,7 +32,8 @@ json_t *query_release(const json_t *arguments);
  */
 json_t *query_probe(const json_t *arguments);
 /*
- * folder, mounted, unless, programs, only, except: "files" says that the folder has some. `programs` and `except` name cgroups.
+ * folder, mounted, unless, programs, only, except, others: "files" says that the folder has some.
+ * `programs`, `except` and `others` (the folder's remaining users) have a list of cgroups for each program.
  * Any writer or web server counts, unless `only` is set; so does any reader among `programs`, and none in `except`.
  * "pid" is such a process, by preference one that "writes".
  * It is 0, and "examined" is false, if the folder is not mounted as that flag says, or if a path in `unless` leads to it.

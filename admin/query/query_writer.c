@@ -16,16 +16,42 @@ struct search {
 	char folder[PATH_MAX];
 	bool has_files;
 	bool writers_only;
+	bool skips_started_by_hand;
 };
 
-static bool is_listed(void *names, const char *name)
+static bool is_listed(void *cgroups, const char *name)
 {
-	return task_has(names, name);
+	return task_has(cgroups, name);
+}
+
+static bool is_of_any(void *programs, const char *name)
+{
+	FOR_EACH(cgroups, programs)
+		if (task_has(cgroups, name))
+			return true;
+	return false;
 }
 
 static bool belongs_to(pid_t pid, json_t *programs)
 {
-	return json_array_size(programs) && mount_each_cgroup_of_process(pid, is_listed, programs);
+	return json_array_size(programs) && mount_each_cgroup_of_process(pid, is_of_any, programs);
+}
+
+static bool any_lacks_processes(const json_t *programs)
+{
+	FOR_EACH(cgroups, programs)
+		if (!mount_each_cgroup_in_use(is_listed, (void *)cgroups))
+			return true;
+	return false;
+}
+
+/*
+ * A server that was restarted by hand has left its resource's cgroup empty. So it belongs to an excepted program if one of
+ * those has no process, and each of the `others` has some.
+ */
+static bool is_excepted_restarted(const json_t *arguments)
+{
+	return any_lacks_processes(json_object_get(arguments, "except")) && !any_lacks_processes(json_object_get(arguments, "others"));
 }
 
 static bool counts(void *search, pid_t pid, bool writes)
@@ -40,7 +66,8 @@ static bool counts(void *search, pid_t pid, bool writes)
 	if (!is_program && task_flag(s->arguments, "only"))
 		return false;
 	return (writes || mount_is_served_by(pid, s->folder) || (is_program && mount_is_read_by(pid, s->folder, true))) &&
-	       !belongs_to(pid, json_object_get(s->arguments, "except"));
+	       !belongs_to(pid, json_object_get(s->arguments, "except")) &&
+	       !(s->skips_started_by_hand && mount_is_started_by_hand(pid));
 }
 
 static bool any_leads_to(const json_t *paths, const char *folder)
@@ -57,7 +84,7 @@ json_t *query_writer(const json_t *arguments)
 {
 	const char *folder = task_string(arguments, "folder");
 	struct mount_table mounts = { 0 };
-	struct search s = { arguments, .writers_only = true };
+	struct search s = { arguments, .writers_only = true, .skips_started_by_hand = is_excepted_restarted(arguments) };
 	bool examined;
 	int r = mount_table_read("/proc/self/mountinfo", &mounts);
 

@@ -96,7 +96,14 @@ static bool note_cgroup(void *list, const char *name)
 
 static bool note_program(void *list, const struct rg_resource *r)
 {
-	return mount_each_cgroup_of_resource(r, note_cgroup, list);
+	json_t *cgroups;
+
+	if (!mount_is_program(NULL, r))
+		return false;
+	cgroups = json_array();
+	(void)mount_each_cgroup_of_resource(r, note_cgroup, cgroups);
+	json_array_append_new(list, cgroups);
+	return false;
 }
 
 static json_t *programs_of(const struct rg_policy *service)
@@ -385,8 +392,8 @@ static bool refuse_loss(const struct program *p, const struct users *u, int pid)
 static bool has_data_on(const struct program *p, const struct users *u)
 {
 	struct change *c = p->c;
-	json_t *arguments = json_pack("{s:s, s:b, s:o, s:o, s:O}", "folder", u->folder, "mounted", true, "programs",
-		programs_of(c->old), "unless", next_mountpoints(c, p->next), "except", u->unharmed);
+	json_t *arguments = json_pack("{s:s, s:b, s:o, s:o, s:O, s:O}", "folder", u->folder, "mounted", true, "programs",
+		programs_of(c->old), "unless", next_mountpoints(c, p->next), "except", u->unharmed, "others", u->harmed);
 	const struct writer w = find_writer_anywhere(c, arguments);
 
 	if (!w.known)

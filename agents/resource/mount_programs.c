@@ -3,8 +3,12 @@
 
 #include "mount_programs.h"
 
+#include <dirent.h>
+#include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "clu_store.h"
 
@@ -65,4 +69,31 @@ bool mount_each_cgroup_of_process(pid_t pid, mount_cgroup_fn *fn, void *ctx)
 		found = *part && (fn(ctx, part) || (strchr(part, '@') && fn(ctx, unit_name(part, "@", unit))));
 	clu_buf_free(&text);
 	return found;
+}
+
+bool mount_each_cgroup_in_use(mount_cgroup_fn *fn, void *ctx)
+{
+	DIR *proc = opendir("/proc");
+	bool found = false;
+
+	for (const struct dirent *e; proc && !found && (e = readdir(proc));)
+		found = atol(e->d_name) > 0 && mount_each_cgroup_of_process((pid_t)atol(e->d_name), fn, ctx);
+	if (proc)
+		closedir(proc);
+	return found;
+}
+
+static bool is_managed(void *unused, const char *name)
+{
+	return !fnmatch("*.service", name, 0) || !strcmp(name, "hawser-resources");
+}
+
+bool mount_is_started_by_hand(pid_t pid)
+{
+	struct stat of_process, of_init;
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%d/ns/mnt", (int)pid);
+	return !stat(path, &of_process) && !stat("/proc/1/ns/mnt", &of_init) && of_process.st_ino == of_init.st_ino &&
+	       !mount_each_cgroup_of_process(pid, is_managed, NULL);
 }

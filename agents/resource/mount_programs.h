@@ -20,5 +20,9 @@ bool mount_is_on(void *folder, const struct rg_resource *r);
 /* A process belongs to a resource if these two call fn with the same name. Each returns whether fn has ended the search. */
 bool mount_each_cgroup_of_resource(const struct rg_resource *r, mount_cgroup_fn *fn, void *ctx);
 bool mount_each_cgroup_of_process(pid_t pid, mount_cgroup_fn *fn, void *ctx);
+bool mount_each_cgroup_in_use(mount_cgroup_fn *fn, void *ctx); /* those of all processes */
+
+/* The process is in no service of systemd, no resource and no container. A program may have started any of those. */
+bool mount_is_started_by_hand(pid_t pid);
 
 #endif

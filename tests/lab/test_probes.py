@@ -13,6 +13,14 @@ IP = '<ip address="%s" sleeptime="0"/>' % lab_conf.VIP
 NGINX = '<systemd name="web" unit="nginx"/>'
 UNITS = "/etc/systemd/system/"
 SLEEPER = "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"
+SERVER = """#!/bin/sh
+name=${0##*/}-srv
+case $1 in
+start) cp /bin/sleep /run/$name; setsid -f /run/$name 1000 >>%s 2>&1 ;;
+stop) while pkill -x -r D,R,S $name; do sleep 0.1; done ;;
+*) pgrep -x -r D,R,S $name ;;
+esac
+"""
 LISTENER = """import socket, time
 held = [socket.create_server(("", port)) for port in (80, 389, 445, 53, 3306, 5432)]
 time.sleep(900)"""
@@ -383,6 +391,36 @@ def test_a_refusal_names_the_programs_that_lose_the_disk(cluster):
     said = n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf").err
     assert "ccs_tool: systemd:i of service:s would lose" in said and "only end it" in said, said
     assert "--force" not in said and "clusvcadm -e service:s" in said, said
+
+
+def test_a_server_that_was_restarted_by_hand_holds_no_other_program_on_its_disk(cluster):
+    n1, n2 = cluster.lab.nodes
+    db, app = ('<script name="%s" file="/var/%s"/>' % (name, name) for name in ("db", "app"))
+    for node in n1, n2:
+        node.write("/var/db", SERVER % "/var/my-data/rows", 0o755)
+        node.write("/var/app", SERVER % "/dev/null", 0o755)
+    assert put(n1, DISK + db + app).code == 0
+    cluster.wait_service("service:s", owner="n1")
+
+    def refusal(leaves, stays):
+        text = re.sub("<service .*</service>", '<service name="s">%s</service><service name="t">%s</service>'
+                      % (DISK + stays, leaves), n1.read(lab_conf.CLUSTER_CONF), flags=re.S)
+        n2.write("/var/next.conf", re.sub(r'config_version="\d+"', 'config_version="99"', text))
+        done = n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf")
+        return done.err if done.code else None
+    sh(n1, "clusvcadm -Z s; /var/db stop; /var/db start; clusvcadm -U s")
+    assert refusal(app, db) is None
+    assert "script:db of service:s would lose the disk" in refusal(db, app)
+
+    # app may have started a unit or a container.
+    for start, stop in (("systemd-run -u x -p StandardOutput=append:/var/my-data/more sleep 1000", "systemctl stop x"),
+                        ("unshare -m setsid -f sleep 1001 >>/var/my-data/more 2>&1", "pkill -xf 'sleep 1001'")):
+        sh(n1, start)
+        assert "script:app of service:s would lose the disk" in refusal(app, db), start
+        sh(n1, stop)
+    assert refusal(app, db) is None
+    sh(n1, "clusvcadm -Z s; /var/app stop; /var/app start; clusvcadm -U s")
+    assert "script:db of service:s would lose the disk" in refusal(db, app)
 
 
 def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(cluster):

@@ -108,7 +108,7 @@ static void send_report(struct rg *rg, uint32_t asker)
 	struct report r = { .progress = DONE };
 
 	if (maintenance_ends(rg))
-		raise_to(&r, APPLYING);
+		raise_to(&r, CHECKING);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && !maintenance_ends(rg); i++)
 		report_service(rg, rg->cluster.svcs[i], &r);
 	m.code = r.progress;

@@ -149,6 +149,27 @@ static void each_owner_confirms_its_services(void **state)
 	w_free(w);
 }
 
+#define MAINTAINED(version, on)                                                                                     \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'/>"      \
+	"<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes><rm maintenance='" on \
+	"'>" DOMAINS SERVICE("web", "domain='d'", "/w") TAIL
+
+/* ccs_tool waits for "checking" also without --wait. */
+static void the_end_of_maintenance_mode_counts_as_a_check(void **state)
+{
+	struct world *w = w_new(MAINTAINED("1", "0"));
+
+	w_boot_all(w, 3);
+	w_config(w, MAINTAINED("2", "1"));
+	w->hold_children = true;
+	w_config(w, MAINTAINED("3", "0"));
+	assert_string_equal(applied(w, 3)->state, "checking");
+	w->hold_children = false;
+	w_end_children(w);
+	assert_true(applied(w, 3)->done);
+	w_free(w);
+}
+
 static void a_corrected_start_does_not_repeat_earlier_errors(void **state)
 {
 	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"only2\"", "/typo")));
@@ -207,6 +228,7 @@ int main(void)
 		cmocka_unit_test(a_frozen_service_waits),
 		cmocka_unit_test(a_race_is_named),
 		cmocka_unit_test(each_owner_confirms_its_services),
+		cmocka_unit_test(the_end_of_maintenance_mode_counts_as_a_check),
 		cmocka_unit_test(a_corrected_start_does_not_repeat_earlier_errors),
 		cmocka_unit_test(a_member_without_rgmanager_is_named_unless_it_gets_no_service),
 		cmocka_unit_test(a_new_service_that_starts_nowhere_is_named),

@@ -200,6 +200,13 @@ def test_a_split_excuses_one_side_only():
     assert not life_power.all_were_off(first, [first, second], iter(["n1", "n2", "n3"]))
 
 
+@pytest.mark.parametrize("line, when, counts", [("current lost", 9, True), ("current lost", 11, False),
+                                                ("power off done", 11, True)])
+def test_a_power_cut_after_the_command_to_a_bmc_is_not_its_result(line, when, counts):
+    fenced, = life_power.outages("n2", [(10, "power off requested"), (12, "power off done")])
+    assert life_power.all_were_off(fenced, [fenced, *life_power.outages("n1", [(when, line)])], ["n1", "n2"]) == counts
+
+
 @pytest.mark.parametrize("cut_off, held, findings", [
     (["n1", "n2", "n3"], {}, ["healthy node off"]), (["n1", "n2", "n3"], {"disk db": 0}, []), (["n3"], {}, [])])
 def test_a_split_without_quorum_excuses_no_fencing_of_an_empty_node(cut_off, held, findings):

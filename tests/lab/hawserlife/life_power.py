@@ -17,6 +17,7 @@ class Outage(NamedTuple):
     begin: float
     end: float
     cause: str  # empty: a fault or the administrator took the power
+    delay: float = 0  # from the command to the BMC until BEGIN
 
 
 class Concern(NamedTuple):
@@ -27,10 +28,14 @@ class Concern(NamedTuple):
 
 def outages(node: str, record: Iterable[tuple[float, str]]) -> list[Outage]:
     found: list[Outage] = []
+    requested = None
     for when, text in record:
         is_off = bool(found) and found[-1].end == FOREVER
-        if text in CAUSES and not is_off:
-            found.append(Outage(node, when, FOREVER, CAUSES[text]))
+        if text == "power off requested":
+            requested = when
+        elif text in CAUSES and not is_off:
+            delay = when - requested if requested and text == "power off done" else 0
+            found.append(Outage(node, when, FOREVER, CAUSES[text], delay))
         elif text == "machine starts" and is_off:
             found[-1] = found[-1]._replace(end=when)
     return found
@@ -67,7 +72,8 @@ def is_excused(outage: Outage, everything: list[Outage], concerns: list[Concern]
 
 
 def all_were_off(outage: Outage, everything: list[Outage], members: Iterable[str]) -> bool:
-    """At some moment of OUTAGE no member had power."""
+    """At some moment of OUTAGE no member had power. A power cut after the command to the BMC is not its result."""
+    everything = [o for o in everything if o.cause or o.begin <= outage.begin - outage.delay]
     moments = [o.begin for o in everything if outage.begin <= o.begin < outage.end]
     names = set(members)
     return any({o.node for o in everything if o.begin <= moment < o.end} >= names for moment in moments)

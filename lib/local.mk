@@ -26,6 +26,7 @@ libclucore_la_LIBADD = libproto.la $(PROTOBUFC_LIBS) $(XML_LIBS)
 # Things of the operating system that daemons and tools share.
 libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_table.h lib/base/clu_table.c lib/base/clu_random.h lib/base/clu_spin.h lib/base/clu_store.h lib/base/clu_store.c \
 	lib/base/clu_child.h lib/base/clu_child.c lib/base/clu_child_spawn.h lib/base/clu_child_spawn.c lib/base/clu_running.h lib/base/clu_running.c \
+	lib/base/clu_programs.h lib/base/clu_programs.c \
 	lib/base/clu_flow.h lib/base/clu_flow.c lib/base/clu_output.h lib/base/clu_output.c \
 	lib/base/clu_stdout.h lib/base/clu_stdout.c lib/base/clu_args.h lib/base/clu_args.c
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_programs.h"
 #include "mount_hidden.h"
 #include "mount_programs.h"
 #include "mount_readers.h"
@@ -16,7 +17,7 @@ struct search {
 	char folder[PATH_MAX];
 	bool has_files;
 	bool writers_only;
-	bool skips_started_by_hand;
+	json_t *emptied; /* those of `except` that have no process */
 };
 
 static bool is_listed(void *cgroups, const char *name)
@@ -37,21 +38,31 @@ static bool belongs_to(pid_t pid, json_t *programs)
 	return json_array_size(programs) && mount_each_cgroup_of_process(pid, is_of_any, programs);
 }
 
-static bool any_lacks_processes(const json_t *programs)
+static json_t *without_processes(const json_t *programs)
 {
+	json_t *list = json_array();
+
 	FOR_EACH(cgroups, programs)
 		if (!mount_each_cgroup_in_use(is_listed, (void *)cgroups))
-			return true;
+			json_array_append(list, (json_t *)cgroups);
+	return list;
+}
+
+static bool any_has_run(const json_t *programs, pid_t pid)
+{
+	FOR_EACH(cgroups, programs)
+		FOR_EACH(name, cgroups)
+			if (json_is_string(name) && clu_programs_match(json_string_value(name), pid))
+				return true;
 	return false;
 }
 
-/*
- * A server that was restarted by hand has left its resource's cgroup empty. So it belongs to an excepted program if one of
- * those has no process, and each of the `others` has some.
- */
-static bool is_excepted_restarted(const json_t *arguments)
+/* A server that was restarted by hand has left its resource's cgroup empty. It is that resource's if no other one has run it. */
+static bool is_excepted(const struct search *s, pid_t pid)
 {
-	return any_lacks_processes(json_object_get(arguments, "except")) && !any_lacks_processes(json_object_get(arguments, "others"));
+	return belongs_to(pid, json_object_get(s->arguments, "except")) ||
+	       (any_has_run(s->emptied, pid) && !any_has_run(json_object_get(s->arguments, "others"), pid) &&
+		       mount_is_started_by_hand(pid));
 }
 
 static bool counts(void *search, pid_t pid, bool writes)
@@ -66,8 +77,7 @@ static bool counts(void *search, pid_t pid, bool writes)
 	if (!is_program && task_flag(s->arguments, "only"))
 		return false;
 	return (writes || mount_is_served_by(pid, s->folder) || (is_program && mount_is_read_by(pid, s->folder, true))) &&
-	       !belongs_to(pid, json_object_get(s->arguments, "except")) &&
-	       !(s->skips_started_by_hand && mount_is_started_by_hand(pid));
+	       !is_excepted(s, pid);
 }
 
 static bool any_leads_to(const json_t *paths, const char *folder)
@@ -84,7 +94,7 @@ json_t *query_writer(const json_t *arguments)
 {
 	const char *folder = task_string(arguments, "folder");
 	struct mount_table mounts = { 0 };
-	struct search s = { arguments, .writers_only = true, .skips_started_by_hand = is_excepted_restarted(arguments) };
+	struct search s = { arguments, .writers_only = true, .emptied = without_processes(json_object_get(arguments, "except")) };
 	bool examined;
 	int r = mount_table_read("/proc/self/mountinfo", &mounts);
 
@@ -97,6 +107,7 @@ json_t *query_writer(const json_t *arguments)
 		s.writers_only = false;
 		r = mount_hidden_user(s.folder, counts, &s);
 	}
+	json_decref(s.emptied);
 	mount_table_free(&mounts);
 	if (r < 0)
 		return task_error(502, "%s could not be examined: %s", folder, strerror(-r));

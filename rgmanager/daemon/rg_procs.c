@@ -17,6 +17,7 @@
 #include <qb/qbutil.h>
 
 #include "clu_log.h"
+#include "clu_programs.h"
 #include "rg_cgroup.h"
 #include "rg_core.h"
 #include "rg_pids.h"
@@ -39,6 +40,7 @@ struct watch {
 	bool held; /* some scan did */
 	bool missing; /* a check has passed although the cgroup had become empty */
 	bool escaped; /* the resource runs outside of its cgroup */
+	bool recorded; /* its programs, at a check after the last scan */
 };
 
 /* What an agent's stop has left. Without reply_id it is only warned of. */
@@ -153,6 +155,18 @@ static void find_leaders(struct watch *w, const char *cgroup)
 	clu_buf_free(&list);
 }
 
+static void record_programs(const char *cgroup, const char *name)
+{
+	struct clu_buf pids = CLU_BUF_INIT;
+	int r;
+
+	rg_cgroup_each(cgroup, collect, &pids);
+	r = pids.len ? clu_programs_record(name, (void *)pids.data, pids.len / sizeof(pid_t)) : 0;
+	if (r < 0)
+		clu_log(CLU_WARNING, "%s: its programs are not recorded (%s); check that /run has room", name, strerror(-r));
+	clu_buf_free(&pids);
+}
+
 /* The agent has just confirmed that the server runs. One that an earlier release or an operator started is moved in. */
 static void adopt(struct watch *w, const char *cgroup, const struct rg_cgroup_request *q)
 {
@@ -187,6 +201,10 @@ static void watch(struct rg_procs *p, uint64_t id, const char *cgroup, const str
 			return;
 		*w = (struct watch){ .owner = p, .id = id };
 	}
+	/* Twice: right after a start, a wrapper may not have run its server yet. */
+	if (!w->n_leaders || !w->recorded)
+		record_programs(cgroup, q->name);
+	w->recorded = w->n_leaders != 0;
 	/* No new scan while a leader lives: each short-lived job of a server would cause a check. */
 	if (w->n_leaders)
 		return;
@@ -356,6 +374,7 @@ static void stop(struct rg_procs *p, uint64_t id, const char *cgroup, const stru
 		watch_free(at);
 	if (q->shared)
 		return;
+	clu_programs_forget(q->name);
 	s = populated ? calloc(1, sizeof(*s)) : NULL;
 	if (s)
 		clu_buf_str(&s->cgroup, cgroup);

@@ -395,12 +395,15 @@ def test_a_refusal_names_the_programs_that_lose_the_disk(cluster):
 
 def test_a_server_that_was_restarted_by_hand_holds_no_other_program_on_its_disk(cluster):
     n1, n2 = cluster.lab.nodes
-    db, app = ('<script name="%s" file="/var/%s"/>' % (name, name) for name in ("db", "app"))
+    db, app, idle = ('<script name="%s" file="/var/%s"><action name="status" interval="1"/></script>' % (name, name)
+                     for name in ("db", "app", "idle"))
     for node in n1, n2:
         node.write("/var/db", SERVER % "/var/my-data/rows", 0o755)
         node.write("/var/app", SERVER % "/dev/null", 0o755)
-    assert put(n1, DISK + db + app).code == 0
+        node.write("/var/idle", "#!/bin/sh\n", 0o755)
+    assert put(n1, DISK + db + app + idle).code == 0
     cluster.wait_service("service:s", owner="n1")
+    wait_for(lambda: "/run/db-srv" in sh(n1, "cat /run/hawser/programs/script:db || :"), "the record")
 
     def refusal(leaves, stays):
         text = re.sub("<service .*</service>", '<service name="s">%s</service><service name="t">%s</service>'
@@ -408,19 +411,27 @@ def test_a_server_that_was_restarted_by_hand_holds_no_other_program_on_its_disk(
         n2.write("/var/next.conf", re.sub(r'config_version="\d+"', 'config_version="99"', text))
         done = n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf")
         return done.err if done.code else None
+    # A resource that never had a process is no reason, nor is a process that the leaving one still has.
+    sh(n1, "setsid -f /run/app-srv 1001 >>/var/my-data/more 2>&1")
+    assert "script:app of service:s would lose the disk" in refusal(app, db + idle)
     sh(n1, "clusvcadm -Z s; /var/db stop; /var/db start; clusvcadm -U s")
-    assert refusal(app, db) is None
-    assert "script:db of service:s would lose the disk" in refusal(db, app)
+    assert "script:app of service:s would lose the disk" in refusal(app, db + idle)
+    sh(n1, "pkill -xf '/run/app-srv 1001'")
+    assert refusal(app + idle, db) is None
+    assert "script:db of service:s would lose the disk" in refusal(db, app + idle)
 
     # app may have started a unit or a container.
-    for start, stop in (("systemd-run -u x -p StandardOutput=append:/var/my-data/more sleep 1000", "systemctl stop x"),
-                        ("unshare -m setsid -f sleep 1001 >>/var/my-data/more 2>&1", "pkill -xf 'sleep 1001'")):
+    for start, stop in (("systemd-run -u x -p StandardOutput=append:/var/my-data/more /run/db-srv 1001",
+                         "systemctl stop x"),
+                        ("unshare -m setsid -f /run/db-srv 1001 >>/var/my-data/more 2>&1",
+                         "pkill -xf '/run/db-srv 1001'")):
         sh(n1, start)
-        assert "script:app of service:s would lose the disk" in refusal(app, db), start
+        assert "script:app of service:s would lose the disk" in refusal(app, db + idle), start
         sh(n1, stop)
-    assert refusal(app, db) is None
     sh(n1, "clusvcadm -Z s; /var/app stop; /var/app start; clusvcadm -U s")
-    assert "script:db of service:s would lose the disk" in refusal(db, app)
+    assert refusal(app, db + idle) is None
+    sh(n1, "clusvcadm -d s")
+    assert not sh(n1, "ls /run/hawser/programs")
 
 
 def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(cluster):

@@ -8,6 +8,7 @@
 #include "preflight_syntax.h"
 
 #include <fnmatch.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -40,14 +41,14 @@ static const struct format {
 	{ "haproxy", "", "[ALERT]",
 		{ "unknown keyword", "unknown option", "Missing LF", "unable to find required", "no such ACL",
 			"unable to stat SSL certificate", "No Private Key", "error opening file", "failed to open pattern file",
-			"open the ca-file" } },
+			"open the ca-file", "No such file", "no SSL certificate specified", "has the same name as" } },
 };
 
 struct scan {
 	const struct format *format;
 	struct server_conf conf;
 	bool is_untestable;
-	char missing[PATH_MAX]; /* a folder of logs */
+	char missing[PATH_MAX]; /* a folder of logs or caches */
 };
 
 /* A start may make what is in the other places. RHEL's httpd.service makes that certificate. */
@@ -59,13 +60,14 @@ static bool may_appear(const char *path)
 	       !strncmp(path, "/etc/pki/tls/certs/localhost.", strlen("/etc/pki/tls/certs/localhost."));
 }
 
-/* The test of nginx ends before it opens the logs. */
-static void check_log(struct scan *s, const char *log)
+/* The test of nginx ends before it makes its logs and caches. It makes none of their parents. */
+static void check_parent(struct scan *s, const char *path)
 {
-	char folder[PATH_MAX], real[PATH_MAX];
+	char copy[PATH_MAX], folder[PATH_MAX], real[PATH_MAX];
 
-	snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(log, '/') - log), log);
-	if (!strchr(log, '$') && !may_appear(folder) && preflight_file(folder, real) == CLU_A_MISSING)
+	snprintf(copy, sizeof(copy), "%s", path);
+	snprintf(folder, sizeof(folder), "%s", dirname(copy));
+	if (!strchr(path, '$') && !may_appear(folder) && preflight_file(folder, real) == CLU_A_MISSING)
 		memcpy(s->missing, folder, sizeof(folder));
 }
 
@@ -103,8 +105,8 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 	/* ModSecurity creates its logs during the test. */
 	s->is_untestable |= includes_unknown_files(word, value) ||
 			    (!fnmatch("Sec*Log*", word, 0) && *value == '/' && may_appear(value));
-	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log")))
-		check_log(s, value);
+	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log") || !fnmatch("*_cache_path", word, 0)))
+		check_parent(s, value);
 	server_conf_follow_web(&s->conf, word, value);
 }
 

@@ -14,9 +14,11 @@ SSL = "".join("LoadModule {0}_module /usr/lib/apache2/modules/mod_{0}.so\n".form
 # A file, texts with the place that is named, and texts that only the service's disk or start makes right.
 OF_NGINX = ("/etc/nginx/conf.d/x.conf",
             {"secret;": "{}:1", "\nserver {": "{}:2", TLS % "/etc/x.pem": "/etc/x.pem", "include /etc/none;": "{}:1",
-             "access_log /var/log/site/log;": "/var/log/site"},
+             "access_log /var/log/site/log;": "/var/log/site",
+             "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
              "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
+             "proxy_cache_path /var/cache/site/ keys_zone=a:1m;",
              "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
@@ -54,6 +56,10 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     assert "No problems" in problems(n2)
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
     assert "refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)
+    sh(n1, "mkdir /etc/empty")
+    for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
+        n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
+        assert "refuses its configuration" in problems(n2), line
     n1.write("/etc/default/haproxy", 'CONFIG="/etc/haproxy/site.cfg"\n')
     assert "No problems" in problems(n2)
 

@@ -14,7 +14,7 @@
 # and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
-#   generation     with `copy`: prints lines that are all new after a reload
+#   generation     with `copy`: prints a text that changes with each reload, also with one that fails
 # If its type has several names, it lists them in $type_names, and defines has_our_data PID.
 # It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
@@ -322,7 +322,7 @@ start()
 	done
 	rm -f "$run/starting"
 	[ -z "$reopen" ] || open_logs >"$run/logs"
-	watch_reloads
+	[ -z "$copy" ] || generation >"$run/generation"
 	watch_pid "$run/main.pid"
 }
 
@@ -348,28 +348,25 @@ renew_copy()
 	configure
 }
 
+# Prints the generation once the server has ended to read its configuration, or after 3 s. With FORMER it waits for another one.
+settled_generation()
+{
+	latest=$(generation) tries=30
+	while [ $((tries -= 1)) -gt 0 ]; do
+		sleep 0.1
+		before=$latest latest=$(generation)
+		[ "$latest" != "$before" ] || [ "$latest" = "${1-none}" ] || break
+	done
+	printf '%s\n' "$latest"
+}
+
 # reload_with SIGNAL
 reload_with()
 {
 	renew_copy
-	: >"$run/own-reload"
+	[ -z "$copy" ] || former=$(generation)
 	kill -s "$1" $main || exit "$OCF_ERR_GENERIC"
-}
-
-watch_reloads()
-{
-	[ -z "$copy" ] || { generation >"$run/generation" && touch -c -a -d @0 "$run/$copy" && rm -f "$run/own-reload"; }
-}
-
-has_new_generation()
-{
-	now_running=$(generation) && [ -n "$now_running" ] && ! printf '%s\n' "$now_running" | grep -qxFf "$run/generation"
-}
-
-# Both signs are needed: other programs read the copy too, and a worker may crash.
-has_reloaded()
-{
-	[ "$(stat -c %X "$run/$copy" 2>/dev/null || echo 0)" != 0 ] && has_new_generation
+	[ -z "$copy" ] || { loaded=$(settled_generation "$former") && printf '%s\n' "$loaded" >"$run/generation"; }
 }
 
 copy_digest()
@@ -380,19 +377,14 @@ copy_digest()
 # The server's own tools make it read the copy again, which may lack the edit that they are meant to load.
 complete_reload()
 {
-	if [ ! -s "$run/generation" ] || { [ -e "$run/own-reload" ] && has_new_generation; }; then
-		watch_reloads
-	elif [ -e "$run/own-reload" ]; then
-		# The server has refused the copy. A later reload must find the correction there.
-		[ -z "$(find "$run/own-reload" ! -newermt '5 seconds ago')" ] || (renew_copy)
-	elif has_reloaded; then
-		outdated=$(copy_digest)
-		(renew_copy) || say warning "the server was reloaded, and keeps its former configuration: the new one has an error"
-		renewed=$(copy_digest)
-		watch_reloads
-		[ "$renewed" = "$outdated" ] || ! (reload) ||
-			say notice "the server was reloaded from an outdated copy of its configuration: it is asked to reload again"
-	fi
+	grep -qsF -e "$run/$copy" "/proc/$main/cmdline" || return 0
+	[ -s "$run/generation" ] || generation >"$run/generation"
+	[ "$(generation)" != "$(cat "$run/generation")" ] || return 0
+	settled_generation >"$run/generation"
+	outdated=$(copy_digest)
+	(renew_copy) || say warning "the server was reloaded, and keeps its former configuration: the new one has an error"
+	[ "$(copy_digest)" = "$outdated" ] || ! (reload) ||
+		say notice "the server was reloaded from an outdated copy of its configuration: it is asked to reload again"
 	return 0
 }
 

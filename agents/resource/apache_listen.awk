@@ -59,7 +59,7 @@ function copy(file,    lines, count, at, text, changed, new, parts, n, i, one, d
 			one = copy(parts[i])
 			differs = differs || one != path[parts[i]]
 			# A graceful restart would end the server if a2dissite has removed the file.
-			new = new "IncludeOptional " quoted(one) "\n"
+			new = new "<IfFile " quoted(path[parts[i]]) ">\nInclude " quoted(one) "\n</IfFile>\n"
 		}
 		changed = changed || differs
 		text = text (differs ? new : lines[at] "\n")

@@ -29,7 +29,8 @@ apache)
 	[ -x /usr/sbin/httpd ] && server=/usr/sbin/httpd || server=/usr/sbin/apache2
 	# The ServerName spares a DNS query.
 	set -- -t -C 'ServerName localhost' ${root:+-d "$root"} -f "$config"
-	[ -z "$name" ] || exec $server -DSTATUS "-D$name" "$@"
+	[ -z "$name" ] || set -- -DSTATUS "-D$name" "$@"
+	[ -z "$name" ] || [ "$file" = "$APACHE_CONFDIR/envvars" ] || APACHE_ARGUMENTS=
 	# shellcheck disable=SC2086 # as apache2ctl does
 	exec $server $APACHE_ARGUMENTS "$@"
 	;;

@@ -355,18 +355,26 @@ def test_a_check_completes_a_reload_by_the_servers_own_tools(node, templates, ki
         assert ":82" not in node.run("sh", "-c", copies).out
     sh(node, "kill -s %s $(cat /run/server.pid)" % signal)
 
-    def listens_after_check():
+    def listens_after_check(port):
         resource.do("monitor")
-        return IPS["a"] + ":82 " in sh(node, "ss -ltn")
-    wait_for(listens_after_check, "the new port")
+        return "%s:%d " % (IPS["a"], port) in sh(node, "ss -ltn")
+    wait_for(lambda: listens_after_check(82), "the new port")
 
     sh(node, "sed -i 's/82/83/g' /var/reloaded-%s/%s" % (kind, file))
+    sh(node, "kill -s %s $(cat /run/server.pid)" % signal)
+    wait_for(lambda: listens_after_check(83), "the second reload")
 
-    def has_seen_its_own_reload():
+
+def test_a_check_completes_a_reload_that_an_outdated_copy_has_failed(node, templates):
+    resource = make_server(node, templates, "nginx", "a", "n", "/var/outdated")
+    node.write("/var/outdated/y.site", "")
+    resource.do("start")
+    sh(node, "rm /var/outdated/y.site; sed -i \"s/'a'/new/\" /var/outdated/x.site; kill -s HUP $(cat /run/server.pid)")
+
+    def is_loaded():
         resource.do("monitor")
-        return node.run("test", "-e", "/run/hawser-resources/%s-n/own-reload" % kind).code
-    wait_for(has_seen_its_own_reload, "a check after the second reload")
-    assert ":83" not in node.run("sh", "-c", copies).out
+        return who_answers(node, "nginx", IPS["a"]) == "new"
+    wait_for(is_loaded, "the edit")
 
 
 def test_a_copy_that_nginx_has_refused_gets_the_correction(node, templates):
@@ -383,14 +391,24 @@ def test_a_copy_that_nginx_has_refused_gets_the_correction(node, templates):
     wait_for(is_loaded, "the correction")
 
 
-def test_apache_survives_a_graceful_restart_without_a_site(node, templates):
+@pytest.mark.parametrize("site", ["Timeout 9\n", "Listen 84\nErrorLog /var/disabled/logs/log\n"])
+def test_apache_survives_a_graceful_restart_without_a_site(node, templates, site):
     resource = make_server(node, templates, "apache", "a", "n", "/var/disabled")
-    node.write("/var/disabled/y.ports", "Timeout 9\n")
+    sh(node, "mkdir -p /var/disabled/logs")
+    node.write("/var/disabled/y.ports", site)
     resource.do("start")
     first = sh(node, "stat -c %y /run/server.pid")
-    sh(node, "rm /var/disabled/y.ports; kill -s USR1 $(cat /run/server.pid)")
+    sh(node, "rm -r /var/disabled/y.ports /var/disabled/logs; kill -s USR1 $(cat /run/server.pid)")
     wait_for(lambda: node.run("stat", "-c", "%y", "/run/server.pid").out != first, "the restart")
     resource.do("monitor", OCF_CHECK_LEVEL=10)
+
+
+def test_apache_gets_the_arguments_of_its_envvars(node, templates):
+    resource = make_server(node, templates, "apache", "a", "n", "/var/arguments")
+    node.write("/var/arguments/envvars", "export APACHE_ARGUMENTS='-D PROD'\n")
+    node.write("/var/arguments/y.ports", "<IfDefine PROD>\nListen 85\n</IfDefine>\n")
+    resource.do("start")
+    assert IPS["a"] + ":85 " in sh(node, "ss -ltn")
 
 
 def test_failed_start_quotes_the_server(node, templates):

@@ -17,7 +17,7 @@ struct search {
 	char folder[PATH_MAX];
 	bool has_files;
 	bool writers_only;
-	json_t *emptied; /* those of `except` that have no process */
+	json_t *restarted;
 };
 
 static bool is_listed(void *cgroups, const char *name)
@@ -38,12 +38,31 @@ static bool belongs_to(pid_t pid, json_t *programs)
 	return json_array_size(programs) && mount_each_cgroup_of_process(pid, is_of_any, programs);
 }
 
-static json_t *without_processes(const json_t *programs)
+static bool has_processes(const json_t *cgroups)
 {
-	json_t *list = json_array();
+	return mount_each_cgroup_in_use(is_listed, (void *)cgroups);
+}
 
-	FOR_EACH(cgroups, programs)
-		if (!mount_each_cgroup_in_use(is_listed, (void *)cgroups))
+/* A resource that never had a process in its cgroup may have found its server running. That may be any process. */
+static bool is_known(const json_t *cgroups)
+{
+	FOR_EACH(name, cgroups)
+		if (json_is_string(name) && clu_programs_has_record(json_string_value(name)))
+			return true;
+	return has_processes(cgroups);
+}
+
+/* Those of `except` whose server may have been restarted by hand: that leaves the resource's cgroup empty. */
+static json_t *find_restarted(const json_t *arguments)
+{
+	json_t *list;
+
+	FOR_EACH(cgroups, json_object_get(arguments, "others"))
+		if (!is_known(cgroups))
+			return NULL;
+	list = json_array();
+	FOR_EACH(cgroups, json_object_get(arguments, "except"))
+		if (!has_processes(cgroups))
 			json_array_append(list, (json_t *)cgroups);
 	return list;
 }
@@ -57,11 +76,11 @@ static bool any_has_run(const json_t *programs, pid_t pid)
 	return false;
 }
 
-/* A server that was restarted by hand has left its resource's cgroup empty. It is that resource's if no other one has run it. */
+/* A process that was started by hand belongs to a restarted resource that has run its program, if no other one has. */
 static bool is_excepted(const struct search *s, pid_t pid)
 {
 	return belongs_to(pid, json_object_get(s->arguments, "except")) ||
-	       (any_has_run(s->emptied, pid) && !any_has_run(json_object_get(s->arguments, "others"), pid) &&
+	       (any_has_run(s->restarted, pid) && !any_has_run(json_object_get(s->arguments, "others"), pid) &&
 		       mount_is_started_by_hand(pid));
 }
 
@@ -94,7 +113,7 @@ json_t *query_writer(const json_t *arguments)
 {
 	const char *folder = task_string(arguments, "folder");
 	struct mount_table mounts = { 0 };
-	struct search s = { arguments, .writers_only = true, .emptied = without_processes(json_object_get(arguments, "except")) };
+	struct search s = { arguments, .writers_only = true, .restarted = find_restarted(arguments) };
 	bool examined;
 	int r = mount_table_read("/proc/self/mountinfo", &mounts);
 
@@ -107,7 +126,7 @@ json_t *query_writer(const json_t *arguments)
 		s.writers_only = false;
 		r = mount_hidden_user(s.folder, counts, &s);
 	}
-	json_decref(s.emptied);
+	json_decref(s.restarted);
 	mount_table_free(&mounts);
 	if (r < 0)
 		return task_error(502, "%s could not be examined: %s", folder, strerror(-r));

@@ -85,6 +85,13 @@ void clu_programs_forget(const char *resource)
 		(void)unlink(path);
 }
 
+bool clu_programs_has_record(const char *resource)
+{
+	char path[PATH_MAX];
+
+	return record_path(resource, path) && access(path, F_OK) == 0;
+}
+
 bool clu_programs_match(const char *resource, pid_t pid)
 {
 	struct clu_buf record = CLU_BUF_INIT;

@@ -14,6 +14,7 @@
 int clu_programs_record(const char *resource, const pid_t *pids, size_t n);
 void clu_programs_forget(const char *resource);
 
+bool clu_programs_has_record(const char *resource);
 /* The process runs a recorded program, as the same user. */
 bool clu_programs_match(const char *resource, pid_t pid);
 

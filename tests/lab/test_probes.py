@@ -417,7 +417,8 @@ def test_a_server_that_was_restarted_by_hand_holds_no_other_program_on_its_disk(
     sh(n1, "clusvcadm -Z s; /var/db stop; /var/db start; clusvcadm -U s")
     assert "script:app of service:s would lose the disk" in refusal(app, db + idle)
     sh(n1, "pkill -xf '/run/app-srv 1001'")
-    assert refusal(app + idle, db) is None
+    assert refusal(app, db + idle) is None
+    assert "script:idle of service:s would lose the disk" in refusal(idle, db + app), "it may have found it running"
     assert "script:db of service:s would lose the disk" in refusal(db, app + idle)
 
     # app may have started a unit or a container.

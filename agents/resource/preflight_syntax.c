@@ -22,6 +22,7 @@
 #include "server_conf.h"
 
 #define DEADLINE_S 2
+#define NO_CERTIFICATE "no SSL certificate specified" /* HAProxy does not name the empty folder */
 #define PATH_ENDS " \t\n\"':,()[]"
 
 static const struct format {
@@ -41,13 +42,15 @@ static const struct format {
 	{ "haproxy", "", "[ALERT]",
 		{ "unknown keyword", "unknown option", "Missing LF", "unable to find required", "no such ACL",
 			"unable to stat SSL certificate", "No Private Key", "error opening file", "failed to open pattern file",
-			"open the ca-file", "No such file", "no SSL certificate specified", "has the same name as" } },
+			"open the ca-file", "No such file", NO_CERTIFICATE, "has the same name as" } },
 };
 
 struct scan {
 	const struct format *format;
 	struct server_conf conf;
 	bool is_untestable;
+	bool gets_certificates; /* at its start */
+	char cache[PATH_MAX]; /* the last one that is in no other */
 	char missing[PATH_MAX]; /* a folder of logs or caches */
 };
 
@@ -69,6 +72,26 @@ static void check_parent(struct scan *s, const char *path)
 	snprintf(folder, sizeof(folder), "%s", dirname(copy));
 	if (!strchr(path, '$') && !may_appear(folder) && preflight_file(folder, real) == CLU_A_MISSING)
 		memcpy(s->missing, folder, sizeof(folder));
+}
+
+static void check_cache(struct scan *s, const char *path)
+{
+	if (*s->cache && !strncmp(path, s->cache, strlen(s->cache)))
+		return;
+	snprintf(s->cache, sizeof(s->cache), "%s", path);
+	check_parent(s, path);
+}
+
+static bool any_may_appear(const char *words)
+{
+	char path[PATH_MAX];
+
+	for (const char *p = words; (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
+		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, p > words && strchr("\"'", p[-1]) ? "\"'" : PATH_ENDS), p);
+		if (may_appear(path))
+			return true;
+	}
+	return false;
 }
 
 static bool includes_unknown_files(const char *word, const char *value)
@@ -100,28 +123,28 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 	if (!strcmp(s->format->server, "haproxy")) {
 		/* Its unit sets the variables. A message names a relative path without its base. */
 		s->is_untestable |= strchr(value, '$') || strstr(rest, "${") || !strcmp(word, "default-path");
+		s->gets_certificates |= !strcmp(word, "bind") && any_may_appear(rest);
+		s->gets_certificates |= !strcmp(word, "crt-base") && any_may_appear(value);
 		return;
 	}
 	/* ModSecurity creates its logs during the test. */
 	s->is_untestable |= includes_unknown_files(word, value) ||
 			    (!fnmatch("Sec*Log*", word, 0) && *value == '/' && may_appear(value));
-	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log") || !fnmatch("*_cache_path", word, 0)))
+	if (*value == '/' && (!strcmp(word, "access_log") || !strcmp(word, "error_log")))
 		check_parent(s, value);
+	if (*value == '/' && !fnmatch("*_cache_path", word, 0))
+		check_cache(s, value);
 	server_conf_follow_web(&s->conf, word, value);
 }
 
-static bool counts(const struct format *format, const char *error)
+static bool counts(const struct scan *s, const char *error)
 {
 	bool is_listed = false;
-	char path[PATH_MAX];
 
-	for (const char *const *part = format->errors; *part; part++)
+	for (const char *const *part = s->format->errors; *part; part++)
 		is_listed |= strstr(error, *part) != NULL;
-	for (const char *p = error; is_listed && (p = strchr(p, '/')); p += strcspn(p, PATH_ENDS)) {
-		snprintf(path, sizeof(path), "%.*s", (int)strcspn(p, p > error && strchr("\"'", p[-1]) ? "\"'" : PATH_ENDS), p);
-		is_listed = !may_appear(path);
-	}
-	return is_listed && !strstr(error, "hawser_end_of_test");
+	return is_listed && !any_may_appear(error) && !strstr(error, "hawser_end_of_test") &&
+	       !(s->gets_certificates && strstr(error, NO_CERTIFICATE));
 }
 
 /* The innermost FILE:LINE, else the first file. The rest of the message may quote a password. */
@@ -158,8 +181,9 @@ static char *error_of_apache(char *output)
 	return error ?: strstr(output, "bad user name");
 }
 
-static bool fails_test(const struct format *format, const char *const *argv, char place[PATH_MAX])
+static bool fails_test(const struct scan *s, const char *const *argv, char place[PATH_MAX])
 {
+	const struct format *format = s->format;
 	struct clu_buf said = CLU_BUF_INIT;
 	char *error = clu_capture(argv, DEADLINE_S, NULL, &said) == 1 && said.data ? strstr(said.data, format->mark) : NULL;
 	bool refuses;
@@ -168,7 +192,7 @@ static bool fails_test(const struct format *format, const char *const *argv, cha
 		error[strcspn(error, "\n")] = '\0';
 	else if (error)
 		error = error_of_apache(error);
-	refuses = error && counts(format, error);
+	refuses = error && counts(s, error);
 	if (refuses)
 		name_place(error, place);
 	clu_buf_free(&said);
@@ -216,7 +240,7 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 	if (s.is_untestable || s.conf.has_unseen)
 		return CLU_A_UNKNOWN;
 	snprintf(script, sizeof(script), "%s/resource/server_test.sh", clu_path(CLU_PATH_LIBEXEC));
-	refuses = fails_test(s.format, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
+	refuses = fails_test(&s, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
 	if (!refuses && !*s.missing)
 		return CLU_A_UNKNOWN;
 	if (!refuses)

@@ -18,7 +18,7 @@ OF_NGINX = ("/etc/nginx/conf.d/x.conf",
              "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
              "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
-             "proxy_cache_path /var/cache/site/ keys_zone=a:1m;",
+             "proxy_cache_path /var/cache/site/ keys_zone=a:1m; proxy_cache_path /var/cache/site/api keys_zone=b:1m;",
              "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
@@ -60,6 +60,10 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
         n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
         assert "refuses its configuration" in problems(n2), line
+    sh(n1, "mkdir /run/filled")
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81 ssl crt /run/filled/\n")
+    assert "No problems" in problems(n2)
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
     n1.write("/etc/default/haproxy", 'CONFIG="/etc/haproxy/site.cfg"\n')
     assert "No problems" in problems(n2)
 

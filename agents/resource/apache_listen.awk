@@ -17,7 +17,7 @@ function quoted(text)
 	return "\"" text "\""
 }
 
-# The lines that replace a Listen, or "" if it names an address.
+# The lines that replace a Listen, or "" if it names an address, or one of ENVIRON["wildcard_ports"].
 function listen(line,    word, place, host, port, list, n, i, v6, text)
 {
 	split(line, word, " ")
@@ -29,6 +29,8 @@ function listen(line,    word, place, host, port, list, n, i, v6, text)
 		return ""
 	host = port = place
 	sub(/.*:/, "", port)
+	if (index(ENVIRON["wildcard_ports"], " " port " "))
+		return ""
 	sub(/:?[0-9]+$/, "", host)
 	n = split(ENVIRON["addresses"], list, " ")
 	for (i = 1; i <= n; i++) {

@@ -31,9 +31,11 @@ function listen_once(place, rest,    key)
 	return "listen " place rest "; "
 }
 
-# The addresses of the wildcard's family, or all if the service has none of it.
+# The addresses of the wildcard's family, or all if the service has none of it. ENVIRON["wildcard_ports"] keep the wildcard.
 function listen_all(v6, port, rest,    i, text, any)
 {
+	if (index(ENVIRON["wildcard_ports"], " " port " "))
+		return listen_once((v6 ? "[::]:" : "*:") port, rest)
 	for (i = 1; i <= n_addresses; i++)
 		any = any || (address[i] ~ /:/) == v6
 	for (i = 1; i <= n_addresses; i++)

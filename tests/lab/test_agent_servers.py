@@ -377,6 +377,23 @@ def test_a_check_completes_a_reload_that_an_outdated_copy_has_failed(node, templ
     wait_for(is_loaded, "the edit")
 
 
+@pytest.mark.parametrize("kind, file, text, signal", [
+    ("nginx", "y.site", "server { listen %d; }\n", "HUP"), ("apache", "y.ports", "Listen %d\n", "USR1")])
+def test_a_port_that_a_reload_has_bound_on_the_wildcard_stays_there(node, templates, kind, file, text, signal):
+    resource = make_server(node, templates, kind, "a", "n", "/var/new-port-" + kind)
+    path = "/var/new-port-%s/%s" % (kind, file)
+    node.write(path, "")
+    resource.do("start")
+    node.write(path, text % 86)
+    sh(node, "kill -s %s $(cat /run/server.pid)" % signal)
+    wait_for(lambda: ":86 " in sh(node, "ss -ltn"), "the first port")
+    resource.do("monitor")
+    node.write(path, text % 86 + text % 87)
+    sh(node, "/run/hawser-resources/%s-n/reload" % kind)
+    wait_for(lambda: IPS["a"] + ":87 " in sh(node, "ss -ltn"), "the second port")
+    resource.do("monitor", OCF_CHECK_LEVEL=10)
+
+
 def test_a_copy_that_nginx_has_refused_gets_the_correction(node, templates):
     resource = make_server(node, templates, "nginx", "a", "n", "/var/refused")
     resource.do("start")

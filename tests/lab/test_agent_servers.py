@@ -390,7 +390,7 @@ def test_a_port_that_a_reload_has_bound_on_the_wildcard_stays_there(node, templa
     resource.do("monitor")
     node.write(path, text % 86 + text % 87)
     sh(node, "/run/hawser-resources/%s-n/reload" % kind)
-    wait_for(lambda: IPS["a"] + ":87 " in sh(node, "ss -ltn"), "the second port")
+    wait_for(lambda: node.run("curl", "-sI", "-m5", "http://%s:87/" % IPS["a"]).code == 0, "the second port")
     resource.do("monitor", OCF_CHECK_LEVEL=10)
 
 

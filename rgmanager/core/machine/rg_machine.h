@@ -65,6 +65,7 @@ bool rg_assume_caught_up(struct rg *rg, const struct rg_svc *replica);
 /* rg_view.c */
 void rg_on_view(struct rg *rg, const struct clu_view *v);
 bool rg_fenced_will_deal(const struct rg *rg, uint32_t nodeid);
+bool rg_fence_request_may_wait(const struct rg *rg, uint32_t nodeid);
 bool rg_may_run_services(const struct rg *rg, const struct rg_node *n); /* of a node that is no member */
 
 #endif

@@ -62,6 +62,15 @@ bool rg_fenced_will_deal(const struct rg *rg, uint32_t nodeid)
 }
 
 /*
+ * What only this group knows is forgotten when its last member dies, so fenced hears of any other lost machine at once.
+ * One that is back in corosync may have been released by fenced already, and rejoins this group a moment later.
+ */
+bool rg_fence_request_may_wait(const struct rg *rg, uint32_t nodeid)
+{
+	return rg_fenced_will_deal(rg, nodeid) || rg_ids_has(&rg->up, nodeid);
+}
+
+/*
  * A machine that is gone may have seen the last messages alone, so it counts as
  * lost whatever it owned, and also if it did not take part yet: where both halves of
  * a split are quorate (two_node), it may do so by now. Of a process that died on a machine that lives, the
@@ -78,8 +87,9 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 	if (n->lost || (how == CLU_LEFT_PROCESS ? !owner : !was_here && !owner))
 		return;
 	set_lost(rg, n, how);
-	/* What only this group knows is forgotten when its last member dies: fenced hears of it at once. */
-	rg_peer(rg, n)->ask_ms = rg->now_ms + (how == CLU_LEFT_NODE && rg_fenced_will_deal(rg, n->nodeid) ? RG_ASK_FENCE_MS : 0);
+	rg_peer(rg, n)->ask_ms = rg->now_ms;
+	if (how == CLU_LEFT_NODE && rg_fence_request_may_wait(rg, n->nodeid))
+		rg_peer(rg, n)->ask_ms += RG_ASK_FENCE_MS;
 	rg_note_node(rg, CLU_WARNING, "rg.lost", n->nodeid, "member", "lost",
 		how == CLU_LEFT_NODE ? "its machine or corosync failed" : "its rgmanager died and left services behind");
 	if (n->fenced_here)

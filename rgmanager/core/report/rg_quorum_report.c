@@ -8,9 +8,17 @@
  */
 void rg_check_quorum_waits(struct rg *rg)
 {
-	for (unsigned i = rg->quorum_waits.n; i--;)
-		if (!rg_ids_has(&rg->up, rg->quorum_waits.id[i]) || rg->quorum_ring.seq >= rg->loss_ring.seq)
-			rg_ids_del(&rg->quorum_waits, rg->quorum_waits.id[i]);
+	for (unsigned i = rg->quorum_waits.n; i--;) {
+		const uint32_t nodeid = rg->quorum_waits.id[i];
+		const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+
+		if (rg_ids_has(&rg->up, nodeid) && rg->quorum_ring.seq < rg->loss_ring.seq)
+			continue;
+		rg_ids_del(&rg->quorum_waits, nodeid);
+		/* The outdated members of corosync may have deferred the request. */
+		if (n && n->lost && !rg_fence_request_may_wait(rg, nodeid))
+			rg_peer(rg, n)->ask_ms = rg->now_ms;
+	}
 }
 
 /* The next RG_M_READY would fail a service for an old first stop, which the group has passed over while it ran elsewhere. */

@@ -91,6 +91,7 @@ struct world {
 	uint32_t back;			/* a bit per node: fenced, and has been back since */
 	uint64_t now_ms;
 	uint32_t fence_asked;
+	unsigned crashes;		/* each makes a new ring */
 	uint64_t watched;		/* the last resource whose process was to be watched */
 	bool exited[W_NODES + 1], fatal[W_NODES + 1];
 	struct { uint64_t client; Hawser__RgAnswer *a; int error; unsigned count; } reply[64];

@@ -66,7 +66,7 @@ static void tell_quorum(struct world *w, unsigned to, bool quorate)
 
 	ev.u.quorum.quorate = quorate;
 	ev.u.quorum.nodes = up;
-	ev.u.quorum.ring.seq = 1;
+	ev.u.quorum.ring.seq = 1 + w->crashes;
 	for (unsigned n = 1; n <= W_NODES; n++)
 		if (w->alive[n])
 			up[ev.u.quorum.n_nodes++] = n;
@@ -85,7 +85,7 @@ static void tell_view(struct world *w, unsigned to, unsigned joined, unsigned le
 	struct clu_member_left l = { left, how };
 
 	ev.u.view.members = members;
-	ev.u.view.ring.seq = 1;
+	ev.u.view.ring.seq = 1 + w->crashes;
 	for (unsigned n = 1; n <= W_NODES; n++)
 		if (w->alive[n])
 			members[ev.u.view.n_members++] = (struct clu_member){ n, 1, true };
@@ -224,6 +224,7 @@ static void gone(struct world *w, unsigned node, enum clu_left how)
 /* What it ran goes on until it is fenced. */
 void w_crash(struct world *w, unsigned node)
 {
+	w->crashes++;
 	gone(w, node, CLU_LEFT_NODE);
 	for (unsigned n = 1; n <= W_NODES; n++)
 		if (w->alive[n])

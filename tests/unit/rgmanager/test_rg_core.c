@@ -391,6 +391,30 @@ static void stranger_to_the_fence_domain_is_reported_at_once(void **state)
 	w_free(w);
 }
 
+/* After a split, fenced may release a node before this group has heard of its loss. */
+static void stranger_that_is_back_in_corosync_has_time_to_rejoin(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\""));
+	struct clu_member members[] = { { 1, 1, true }, { 3, 1, true } };
+	struct clu_member_left left = { 2, CLU_LEFT_NODE };
+	struct clu_event ev = { .type = CLU_EV_VIEW, .u.view = { .members = members, .n_members = 2 } };
+
+	w->strangers = 1u << 2;
+	w_boot_all(w, 3);
+	w->alive[2] = false;
+	ev.u.view.left = &left;
+	ev.u.view.n_left = 1;
+	ev.u.view.ring.seq = 1;
+	ev.u.view.proto = w->proto;
+	w_step(w, 1, &ev);
+	w_step(w, 3, &ev);
+	w_time(w, 14000);
+	assert_int_equal(w->fence_asked, 0);
+	w_time(w, 2000);
+	assert_int_equal(w->fence_asked, 1u << 2);
+	w_free(w);
+}
+
 /* Where two sides meet: services that run weigh more than what is only known of some that may, and that more than nothing. */
 static void knowledge_of_leftovers_has_weight(void **state)
 {
@@ -705,6 +729,7 @@ int main(void)
 		cmocka_unit_test(what_a_joiner_cannot_stop_is_said_before_it_is_ready),
 		cmocka_unit_test(node_that_just_came_back_is_not_asked_to_be_fenced),
 		cmocka_unit_test(node_that_is_back_has_time_while_others_are_fenced),
+		cmocka_unit_test(stranger_that_is_back_in_corosync_has_time_to_rejoin),
 		cmocka_unit_test(stranger_to_the_fence_domain_is_reported_at_once),
 		cmocka_unit_test(knowledge_of_leftovers_has_weight),
 		cmocka_unit_test(failback_to_a_better_node),

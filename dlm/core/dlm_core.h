@@ -64,6 +64,8 @@ enum dlm_ask {
 	DLM_ASK_CLUSTER,
 	/* id: how many nodes are in this lock space, 0: this one is not; data: uint32_t[]: which; behind them its name */
 	DLM_ASK_MEMBERS,
+	/* While it is used. id 1: no program has a handle or a lock, so a split needs no fencing of this node; 0: one may have */
+	DLM_ASK_IDLE,
 };
 
 /* A client is one handle of one lock space, or none yet. */

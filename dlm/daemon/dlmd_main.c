@@ -69,7 +69,7 @@ static const char *mark_path(void)
 
 static void set_mark(struct device *d)
 {
-	int fd = open(mark_path(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+	int fd = open(mark_path(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 
 	if (fd >= 0) {
 		close(fd);
@@ -90,6 +90,14 @@ static void clear_mark(void)
 			strerror(errno));
 }
 
+/* fenced reads the size. To set it takes no space. */
+static void mark_idle(bool idle)
+{
+	if (truncate(mark_path(), idle) < 0)
+		clu_log(CLU_ERR, "%s cannot be changed (%s), so fenced does not know whether programs hold locks; restart dlmd",
+			mark_path(), strerror(errno));
+}
+
 static void device_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
 {
 	struct device *d = device;
@@ -106,6 +114,9 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 			set_mark(d);
 		else
 			clear_mark();
+		break;
+	case DLM_ASK_IDLE:
+		mark_idle(id != 0);
 		break;
 	case DLM_ASK_PEER:
 		if (d->links)

@@ -9,6 +9,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "clu_definitions.h"
@@ -28,6 +29,15 @@ static bool may_exist(const char *name)
 	char path[PATH_MAX];
 
 	return access(in_run(name, path), F_OK) == 0 || errno != ENOENT;
+}
+
+/* dlmd gives the file one byte while no program has a handle or a lock. */
+static bool may_hold_locks(void)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	return stat(in_run("dlmd.spaces", path), &st) == 0 ? st.st_size != 1 : errno != ENOENT;
 }
 
 static bool is_locked(const char *path)
@@ -93,7 +103,7 @@ unsigned fenced_holdings(void *ctx)
 
 	if (fenced_count_services())
 		holdings |= FDOM_HOLDS_SERVICE;
-	if (may_exist("dlmd.spaces"))
+	if (may_hold_locks())
 		holdings |= FDOM_HOLDS_LOCKSPACE;
 	if (clu_path_count_in_run("gnbd"))
 		holdings |= FDOM_HOLDS_IMPORT;

@@ -217,8 +217,11 @@ void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 	}
 	if (a->u.device.what == DLM_ASK_USED) {
 		p->used = a->u.device.id != 0;
+		p->idle = false;
 		return;
 	}
+	if (a->u.device.what == DLM_ASK_IDLE)
+		p->idle = a->u.device.id != 0;
 	if (a->u.device.what != DLM_ASK_ANSWER && a->u.device.what != DLM_ASK_CALLBACKS)
 		return;
 	if (a->u.device.what == DLM_ASK_CALLBACKS)
@@ -235,7 +238,7 @@ void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 
 bool sim_dlm_is_used(const struct sim_world *w, unsigned node)
 {
-	return w->dlm && w->dlm->at[node].used;
+	return w->dlm && w->dlm->at[node].used && !w->dlm->at[node].idle;
 }
 
 bool sim_dlm_may_start(const struct sim_world *w, unsigned node)

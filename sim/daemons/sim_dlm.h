@@ -26,7 +26,7 @@ void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 void sim_dlm_started(struct sim_world *w, unsigned node);
 void sim_dlm_ended(struct sim_world *w, unsigned node); /* dlmd has; its programs have not */
 /* dlmd does not start where an earlier one has left programs with locks. */
-bool sim_dlm_is_used(const struct sim_world *w, unsigned node); /* its dlmd is in the lock space */
+bool sim_dlm_is_used(const struct sim_world *w, unsigned node); /* a program there may hold locks */
 bool sim_dlm_may_start(const struct sim_world *w, unsigned node);
 void sim_dlm_node_off(struct sim_world *w, unsigned node);
 void sim_dlm_fenced(struct sim_world *w, unsigned node); /* or acknowledged, or it runs again */

@@ -14,6 +14,7 @@ struct place {
 	uint64_t last_us; /* what goes to its dlmd keeps its order */
 	uint64_t back_us; /* ... and what comes from it */
 	bool used; /* its dlmd has been in the lock space */
+	bool idle; /* no program has a handle or a lock in it */
 	uint64_t boot; /* of the machine, when its dlmd started */
 	bool off; /* the machine has failed since */
 	bool stops; /* dlmd has refused a program: it is to end */

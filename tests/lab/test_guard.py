@@ -78,6 +78,23 @@ def test_a_new_guard_waits_for_dlmd(cluster):
     wait_for(lambda: owner.name in owner.run("dlm_tool", "holders", "rgmanager", "w").out, "the lock")
 
 
+def test_no_former_owner_is_fenced_after_an_outage_of_the_switch(cluster):
+    lab = cluster.lab
+    for node in lab.nodes:
+        node.run("clusvcadm", "-r", "w", "-m", node.name, timeout=60)
+        cluster.wait_service("service:w", owner=node.name)
+    offs = [len(node.bmc.offs()) for node in lab.nodes]
+    lab.partition(*([node] for node in lab.nodes))
+    wait_for(lambda: all(cluster.fence_ls(n).get("victim count") == "2" for n in lab.nodes), "the split")
+    wait_for(lambda: all(n.run("test", "-s", "/run/hawser/dlmd.spaces").code == 0 for n in lab.nodes), "idle nodes")
+    lab.heal()
+    wait_for(lambda: lab_witness.current(lab, "w"), "the service to start", timeout=90)
+    cluster.wait_members()
+    assert [len(node.bmc.offs()) for node in lab.nodes] == offs
+    assert roles(cluster)[0].run("test", "-s", "/run/hawser/dlmd.spaces").code, "the owner has the lock"
+    lab_witness.check_never_twice(lab, "w")
+
+
 def test_the_lock_follows_a_move_and_a_crash(cluster):
     owner, other = roles(cluster)
     owner.run("clusvcadm", "-r", "w", "-m", other.name, timeout=60, check=True)

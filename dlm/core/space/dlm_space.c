@@ -395,14 +395,46 @@ static void take_snapshot(struct dlm *d, const Hawser__DlmSnapshot *s)
 	}
 }
 
+/* No program relies on a lock that it has given up, even if the unlock still waits for quorum. */
+static bool is_held(const struct dlm_lock *lk)
+{
+	return lk && lk->gr != DLM_IV && lk->pend != DLM_P_UNLOCK;
+}
+
 static bool holds_locks(const struct dlm *d)
 {
 	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
 		for (unsigned i = 0; i < sp->n_slots; i++)
 			for (uint32_t k = 0; k < sp->slots[i].size; k++)
-				if (sp->slots[i].lock[k] && sp->slots[i].lock[k]->gr != DLM_IV)
+				if (is_held(sp->slots[i].lock[k]))
 					return true;
 	return false;
+}
+
+static bool has_handles(const struct dlm *d)
+{
+	for (const struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->sp)
+			return true;
+	return false;
+}
+
+static bool has_orphans(const struct dlm *d)
+{
+	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
+		if (dlm_count_locks(sp).orphans)
+			return true;
+	return false;
+}
+
+/* A new lock needs a handle from an earlier step. The search for locks is slow, so it is made only while lock spaces wait. */
+void dlm_spaces_tell_idle(struct dlm *d)
+{
+	const bool idle = d->used && !has_handles(d) && (d->idle || (!dlm_gate(d) && !holds_locks(d) && !has_orphans(d)));
+
+	if (d->used && idle != d->idle)
+		clu_out_device(d->out, DLM_ASK_IDLE, idle, NULL, 0);
+	d->idle = idle;
 }
 
 void dlm_on_state(struct dlm *d, const struct clu_message *m)

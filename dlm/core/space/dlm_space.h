@@ -39,6 +39,7 @@ uint64_t dlm_space_due(const struct dlm *d); /* when it is joined although conne
 void dlm_space_leave(struct dlm *d, struct dlm_space *sp);
 void dlm_spaces_sweep(struct dlm *d); /* forgets those without members and users */
 void dlm_space_free(struct dlm *d, struct dlm_space *sp);
+void dlm_spaces_tell_idle(struct dlm *d);
 int dlm_snapshot(const void *core, struct clu_buf *ret);
 void dlm_on_state(struct dlm *d, const struct clu_message *m);
 

@@ -270,7 +270,7 @@ struct dlm {
 	struct dlm_options opt;
 	uint32_t self;
 	bool admitted, shutdown, leaving;
-	bool used; /* as the device was told */
+	bool used, idle; /* as the device was told */
 	uint64_t connect_ms; /* until when connections to new members are waited for */
 	bool clean_due; /* the state of others was taken: they are told that nothing of before is held here */
 	bool open; /* the gate, as it was in the step before */

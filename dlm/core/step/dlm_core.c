@@ -291,6 +291,7 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		d->used = false;
 		clu_out_device(out, DLM_ASK_USED, 0, NULL, 0);
 	}
+	dlm_spaces_tell_idle(d);
 	if (d->shutdown && !d->leaving && !any_local(d)) {
 		d->leaving = true;
 		clu_out_leave(out);

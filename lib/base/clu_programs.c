@@ -4,6 +4,7 @@
 #include "clu_programs.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +17,8 @@
 
 #define MAX_RECORD (64u << 10)
 #define MAX_STATUS (16u << 10)
-#define MAX_LINE (PATH_MAX + 32)
+#define MAX_ARGUMENTS (16u << 10)
+#define MAX_LINE (PATH_MAX + MAX_ARGUMENTS + 32)
 
 static const char *folder_of_records(char ret[PATH_MAX])
 {
@@ -31,10 +33,34 @@ static bool record_path(const char *resource, char ret[PATH_MAX])
 	return !strchr(resource, '/') && snprintf(ret, PATH_MAX, "%s/%s", folder_of_records(folder), resource) < PATH_MAX;
 }
 
-/* "\nUID PROGRAM\n". false: the process has ended. The owner of /proc/PID is root after a change of the user. */
+static bool is_interpreter(const char *program)
+{
+	static const char *const names[] = { "*/python*", "*/perl*", "*/ruby*", "*/php", "*/php[0-9]*", "*/node", "*/nodejs",
+		"*/java", "*/lua*", "*/*sh" };
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (!fnmatch(names[i], program, 0))
+			return true;
+	return false;
+}
+
+/* Only its arguments tell what an interpreter runs. Other servers rewrite theirs. */
+static bool read_arguments(pid_t pid, const char *program, struct clu_buf *ret)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
+	if (is_interpreter(program) && clu_store_read(path, MAX_ARGUMENTS, ret) < 0)
+		return false;
+	for (size_t i = 0; i < ret->len; i++)
+		ret->data[i] = ret->data[i] && ret->data[i] != '\n' ? ret->data[i] : ' ';
+	return true;
+}
+
+/* "\nUID PROGRAM ARGUMENTS\n". false: it cannot be read. The owner of /proc/PID is root after a change of the user. */
 static bool line_of(pid_t pid, char ret[MAX_LINE])
 {
-	struct clu_buf status = CLU_BUF_INIT;
+	struct clu_buf status = CLU_BUF_INIT, arguments = CLU_BUF_INIT;
 	char path[64], program[PATH_MAX] = "", *deleted;
 	const char *user;
 	bool runs;
@@ -46,8 +72,11 @@ static bool line_of(pid_t pid, char ret[MAX_LINE])
 	deleted = strstr(program, " (deleted)");
 	if (deleted)
 		*deleted = '\0';
+	runs = runs && read_arguments(pid, program, &arguments);
 	if (runs)
-		snprintf(ret, MAX_LINE, "\n%lu %s\n", strtoul(user + strlen("\nUid:"), NULL, 10), program);
+		snprintf(ret, MAX_LINE, "\n%lu %s %s\n", strtoul(user + strlen("\nUid:"), NULL, 10), program,
+			clu_buf_text(&arguments));
+	clu_buf_free(&arguments);
 	clu_buf_free(&status);
 	return runs;
 }

@@ -435,6 +435,24 @@ def test_a_server_that_was_restarted_by_hand_holds_no_other_program_on_its_disk(
     assert not sh(n1, "ls /run/hawser/programs")
 
 
+def test_another_script_of_the_same_interpreter_is_no_restarted_server(cluster):
+    n1, n2 = cluster.lab.nodes
+    python, app = ('<script name="%s" file="/var/%s"><action name="status" interval="1"/></script>' % (name, name)
+                   for name in ("python", "app"))
+    for node in n1, n2:
+        node.write("/var/python", SERVER % "/var/my-data/rows", 0o755)
+        node.write("/var/app", SERVER % "/dev/null", 0o755)
+    assert put(n1, DISK + python + app).code == 0
+    wait_for(lambda: "python-srv 1000" in sh(n1, "cat /run/hawser/programs/script:python || :"), "the record")
+    sh(n1, "clusvcadm -Z s; /var/python stop; /var/python start; clusvcadm -U s")
+    text = re.sub("<service .*</service>", '<service name="s">%s</service><service name="t">%s</service>'
+                  % (DISK + python, app), n1.read(lab_conf.CLUSTER_CONF), flags=re.S)
+    n2.write("/var/next.conf", re.sub(r'config_version="\d+"', 'config_version="99"', text))
+    sh(n2, "ccs_tool update --dry-run /var/next.conf")
+    sh(n1, "setsid -f /run/python-srv 1001 >>/var/my-data/more 2>&1")
+    assert "would lose the disk" in n2.run("ccs_tool", "update", "--dry-run", "/var/next.conf").err
+
+
 def test_a_taken_port_and_a_wrong_type_are_seen_before_they_stop_the_service(cluster):
     n1, n2 = cluster.lab.nodes
     assert put(n1, DISK).code == 0

@@ -103,9 +103,8 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 	}
 	if (p->crypto && !peer->key_equal) {
 		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has another key than this node: they cannot talk", name);
-		cman_check_remedy(ret, "on the node that is left out, stop hawser.target, copy the key and cluster.conf, "
-				  "which may name a new key, and start it again; if that is this node, copy with: "
-				  "scp -rp root@%s:/etc/cluster /etc/", name);
+		cman_check_remedy(ret, "on the node that is left out, copy the key and cluster.conf, which may name a new key; "
+				  "if that is this node: scp -rp root@%s:/etc/cluster /etc/ && systemctl restart hawser.target", name);
 		return;		/* nothing else that it says is to be believed */
 	}
 	if (p->crypto)

@@ -12,15 +12,37 @@
 #include "clu_opt.h"
 #include "fenced.pb-c.h"
 
-static bool is_of_a_pair(const struct ccsd_doc *doc)
+enum pair {
+	NO_PAIR,
+	PAIR_WITH_ARBITER, /* qnetd or a quorum disk may give quorum to a node that has not met its peer */
+	TWO_NODE,
+};
+
+static unsigned count_nodes(const struct clu_conf *conf)
+{
+	const struct clu_node *node = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
+	unsigned n = 0;
+
+	for (; node; node = clu_node_next(node, "clusternode"))
+		n++;
+	return n;
+}
+
+static enum pair pair_of(const struct ccsd_doc *doc)
 {
 	static const struct clu_opt two_node = { "two_node", CLU_OPT_BOOL, 0, 0, "0", NULL, 0, false, "a pair" };
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
-	bool pair = false;
+	enum pair pair = NO_PAIR;
+	bool is_two_node = false;
 
-	if (clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0)
-		(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, &pair, &errs);
+	if (clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
+		(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, &is_two_node, &errs);
+		if (is_two_node)
+			pair = TWO_NODE;
+		else if (count_nodes(conf) == 2)
+			pair = PAIR_WITH_ARBITER;
+	}
 	clu_conf_unref(conf);
 	clu_buf_free(&errs);
 	return pair;
@@ -29,9 +51,10 @@ static bool is_of_a_pair(const struct ccsd_doc *doc)
 void ccsd_draft_find(struct ccsd_core *c)
 {
 	uint64_t agreed = c->newest.version > ccsd_doc_version(c->rec) ? c->newest.version : ccsd_doc_version(c->rec);
+	const enum pair pair = c->file ? pair_of(c->file) : NO_PAIR;
 
-	c->awaits_peer = c->file && is_of_a_pair(c->file);
-	c->draft = c->awaits_peer && agreed && ccsd_doc_version(c->file) > agreed;
+	c->awaits_peer = pair != NO_PAIR;
+	c->draft = pair == TWO_NODE && agreed && ccsd_doc_version(c->file) > agreed;
 }
 
 bool ccsd_awaits_peer(const struct ccsd_core *c)

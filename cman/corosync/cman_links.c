@@ -194,8 +194,8 @@ static unsigned name_other_keys(const struct cman_plan *plan, const struct cman_
 	for (unsigned i = 0; plan->crypto && i < plan->n_nodes; i++) {
 		if (!peers[i].answered || !peers[i].facts.crypto || peers[i].key_equal)
 			continue;
-		clu_buf_printf(lines, "%s has another key than %s: this node uses %s; stop hawser.target on the node that is left "
-				      "out, copy the key and cluster.conf of the running cluster to it, and start it again\n",
+		clu_buf_printf(lines, "%s has another key than %s: this node uses %s; copy the key and cluster.conf of the running "
+				      "cluster to the node that is left out, and restart that node\n",
 			plan->nodes[i].name, plan->nodes[plan->own].name, plan->keyfile);
 		n++;
 	}

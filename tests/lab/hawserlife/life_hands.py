@@ -140,9 +140,8 @@ def restore_snapshot(admin: Admin, role: str) -> None:
         # After a blackout no other node may run the cluster before this one has the key.
         sources = [other for other in admin.running() + admin.awake(admin.site.members) if other is not node]
         if node.read(CLUSTER_CONF) == old and admin.away() and sources:
-            admin.type(node, "systemctl", "stop", life_tasks.TARGET)
             admin.copy(sources[0], node, os.path.dirname(CLUSTER_CONF))
-            admin.type(node, "systemctl", "start", life_tasks.TARGET)
+            admin.type(node, "systemctl", "restart", life_tasks.TARGET)
 
     life_tasks.whole_cluster(admin)
     node = admin.member(role)

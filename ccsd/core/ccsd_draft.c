@@ -12,49 +12,34 @@
 #include "clu_opt.h"
 #include "fenced.pb-c.h"
 
-enum pair {
-	NO_PAIR,
-	PAIR_WITH_ARBITER, /* qnetd or a quorum disk may give quorum to a node that has not met its peer */
-	TWO_NODE,
-};
-
-static unsigned count_nodes(const struct clu_conf *conf)
-{
-	const struct clu_node *node = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
-	unsigned n = 0;
-
-	for (; node; node = clu_node_next(node, "clusternode"))
-		n++;
-	return n;
-}
-
-static enum pair pair_of(const struct ccsd_doc *doc)
+unsigned ccsd_count_nodes(const struct ccsd_doc *doc, bool *ret_two_node)
 {
 	static const struct clu_opt two_node = { "two_node", CLU_OPT_BOOL, 0, 0, "0", NULL, 0, false, "a pair" };
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
-	enum pair pair = NO_PAIR;
-	bool is_two_node = false;
+	unsigned n = 0;
 
-	if (clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
-		(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, &is_two_node, &errs);
-		if (is_two_node)
-			pair = TWO_NODE;
-		else if (count_nodes(conf) == 2)
-			pair = PAIR_WITH_ARBITER;
+	if (doc && clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
+		const struct clu_node *node = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
+
+		for (; node; node = clu_node_next(node, "clusternode"))
+			n++;
+		if (ret_two_node)
+			(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, ret_two_node, &errs);
 	}
 	clu_conf_unref(conf);
 	clu_buf_free(&errs);
-	return pair;
+	return n;
 }
 
 void ccsd_draft_find(struct ccsd_core *c)
 {
 	uint64_t agreed = c->newest.version > ccsd_doc_version(c->rec) ? c->newest.version : ccsd_doc_version(c->rec);
-	const enum pair pair = c->file ? pair_of(c->file) : NO_PAIR;
+	bool two_node = false;
 
-	c->awaits_peer = pair != NO_PAIR;
-	c->draft = pair == TWO_NODE && agreed && ccsd_doc_version(c->file) > agreed;
+	/* Without two_node, qnetd or a quorum disk may give quorum to a node that has not met its peer. */
+	c->awaits_peer = ccsd_count_nodes(c->file, &two_node) == 2 || two_node;
+	c->draft = two_node && agreed && ccsd_doc_version(c->file) > agreed;
 }
 
 bool ccsd_awaits_peer(const struct ccsd_core *c)

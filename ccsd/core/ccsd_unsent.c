@@ -58,27 +58,11 @@ void ccsd_unsent_log(const struct ccsd_core *c, struct clu_out *out)
 			(unsigned long long)ccsd_doc_version(c->file));
 }
 
-static bool has_several_nodes(const struct ccsd_doc *doc)
-{
-	struct clu_buf errs = CLU_BUF_INIT;
-	struct clu_conf *conf = NULL;
-	bool several = false;
-
-	if (doc && clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
-		const struct clu_node *first = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
-
-		several = first && clu_node_next(first, "clusternode");
-	}
-	clu_conf_unref(conf);
-	clu_buf_free(&errs);
-	return several;
-}
-
 void ccsd_unsent_saved(struct ccsd_core *c)
 {
 	bool cluster_runs = c->quorate && !c->awaits_peer;
 
-	c->mark = c->mark_path && c->unsent && cluster_runs && has_several_nodes(c->in_force) ? c->unsent->digest : 0;
+	c->mark = c->mark_path && c->unsent && cluster_runs && ccsd_count_nodes(c->in_force, NULL) > 1 ? c->unsent->digest : 0;
 }
 
 void ccsd_unsent_offered(struct ccsd_core *c, const void *data, size_t len)

@@ -5,6 +5,7 @@ import os
 
 import pytest
 from hawserlab import lab_ccsd, lab_cluster, lab_conf, wait_for
+from hawserlab.lab_qnetd import QDEVICE, start_qnetd
 from hawserlab.lab_state import read_file
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "cmand", "ccs_tool")
@@ -137,3 +138,18 @@ def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
         cluster.wait_members(["n2"])
         n2.write(lab_conf.CLUSTER_CONF, pair_conf(3), 0o640)
         wait_for(lambda: n2.read("/var/lib/hawser/ccsd.unsent").strip("0\n"), "ccsd to mark the edit")
+
+
+def test_a_copy_counts_on_a_node_that_has_quorum_from_the_arbiter_alone():
+    with lab_ccsd.make(2) as lab:
+        node = lab.nodes[0]
+        lab_cluster.Cluster(lab, lab_conf.cluster_conf(2, cman=QDEVICE, rm=""))
+        start_qnetd(lab)
+        lab.boot(node)
+        wait_for(lambda: lab_ccsd.history(node), "the history of version 1", timeout=60)
+        node.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(node.read(lab_conf.CLUSTER_CONF)), 0o640)
+        wait_for(lambda: "was not sent" in node.run("clustat", "--problems", timeout=30).out, "ccsd to see the copy")
+        node.run("kill", lab_ccsd.ccsd_pid(node), check=True)
+        wait_for(lambda: not node.pids_of("ccsd"), "ccsd to end")
+        node.run("ccsd", check=True)
+        lab_ccsd.wait_version([node], 2)

@@ -251,12 +251,28 @@ static bool report_services(void)
 	return any;
 }
 
+/*
+ * The job of an interrupted start would run after the stop, and the next start would take its verdict. PartOf= cannot end that
+ * job: the stop of hawser-start.service would wait for this one.
+ */
+static void cancel_verdict_of_start(void)
+{
+	struct clu_buf id = CLU_BUF_INIT;
+
+	if (unit_has_job(WORDS("hawser.target"), "stop", NULL))
+		(void)unit_has_job(WORDS("hawser-start.service"), "start", &id);
+	if (id.len)
+		(void)SYSTEMCTL("cancel", id.data + 1);
+	clu_buf_free(&id);
+}
+
 bool unit_guard_target(void)
 {
 	pid_t before[N_DAEMONS];
 
 	for (size_t i = 0; i < N_DAEMONS; i++)
 		before[i] = unit_daemon_pid(daemons[i]);
+	cancel_verdict_of_start();
 	/* A shutdown waits for the units by itself. If it has interrupted their start, their stops wait for this one. */
 	await_stops(WORDS(ALL_UNITS, "hawser-stop@*"), true);
 	if (!is_stopping("hawser.target") || unit_is_shutdown() || !(report_daemons(before) || report_services()))

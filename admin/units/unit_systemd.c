@@ -71,7 +71,7 @@ bool unit_is_shutdown(void)
 	return !strcmp(unit_output(UNIT_ASK_S, WORDS("systemctl", "is-system-running"), NULL), "stopping");
 }
 
-bool unit_is_stopping(const char *const *units, struct clu_buf *ids)
+bool unit_has_job(const char *const *units, const char *types, struct clu_buf *ids)
 {
 	bool any = false;
 
@@ -80,7 +80,7 @@ bool unit_is_stopping(const char *const *units, struct clu_buf *ids)
 		char id[16], name[256], type[16];
 		const char *const *unit = units;
 
-		if (sscanf(line, "%15s %255s %15s", id, name, type) != 3 || (strcmp(type, "stop") && strcmp(type, "restart")))
+		if (sscanf(line, "%15s %255s %15s", id, name, type) != 3 || fnmatch(types, type, FNM_EXTMATCH))
 			continue;
 		while (*unit && fnmatch(*unit, name, FNM_NOESCAPE))
 			unit++;
@@ -89,6 +89,11 @@ bool unit_is_stopping(const char *const *units, struct clu_buf *ids)
 		any = any || *unit;
 	}
 	return any;
+}
+
+bool unit_is_stopping(const char *const *units, struct clu_buf *ids)
+{
+	return unit_has_job(units, "@(stop|restart)", ids);
 }
 
 const char *unit_lvm_locks(void)

@@ -33,8 +33,9 @@ bool unit_state_is(const char *unit, const char *state);
 bool unit_is_active(const char *unit); /* or reloading */
 bool unit_file_is(const char *unit, const char *state); /* "enabled" or "masked", also for this boot only */
 bool unit_is_shutdown(void);
-/* Whether one of the units, or patterns, has a stop or restart job. Appends the ids, each after a blank, unless ids is NULL. */
-bool unit_is_stopping(const char *const *units, struct clu_buf *ids);
+/* Whether one of the units has a job of such a type; both may be patterns. Appends the ids, each after a blank, unless NULL. */
+bool unit_has_job(const char *const *units, const char *types, struct clu_buf *ids);
+bool unit_is_stopping(const char *const *units, struct clu_buf *ids); /* a stop or restart job */
 const char *unit_lvm_locks(void); /* lvmlockctl -i, as unit_output() */
 
 /* Both results are valid until the next call. */

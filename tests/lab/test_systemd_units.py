@@ -211,9 +211,13 @@ def test_a_stop_interrupts_a_start_that_waits_for_the_link(nodes):
     node.cut()
     sh(node, "systemctl --no-block start hawser.target")
     wait_for(lambda: node.pids_of("cman_tool"), "the join")
+    cursor = sh(node, "journalctl -n 0 --show-cursor").split()[-1]
     sh(node, "systemctl stop hawser.target")
     assert not pids(node, DAEMONS + " cman_tool")
+    settle(node)
     node.mend()
+    # A start that followed at once would take the verdict on the interrupted one.
+    assert not sh(node, "journalctl --sync; journalctl -q -u hawser-start.service --after-cursor='%s'" % cursor)
 
 
 @RELEASE

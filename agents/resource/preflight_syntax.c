@@ -51,7 +51,9 @@ struct scan {
 	bool is_untestable;
 	bool gets_certificates; /* at its start */
 	char cache[PATH_MAX]; /* the last one that is in no other */
-	char missing[PATH_MAX]; /* a folder of logs or caches */
+	char missing[PATH_MAX]; /* a folder of logs or caches, or a zone */
+	struct clu_buf zones_used; /* each name is followed by a colon, as in its definition */
+	struct clu_buf zones_defined; /* all statements that may define one */
 };
 
 /* A start may make what is in the other places. RHEL's httpd.service makes that certificate. */
@@ -80,6 +82,30 @@ static void check_cache(struct scan *s, const char *path)
 		return;
 	snprintf(s->cache, sizeof(s->cache), "%s", path);
 	check_parent(s, path);
+}
+
+/* nginx looks for the zones of its limits only after the point at which its test ends. */
+static void note_zones(struct scan *s, const char *word, const char *value, const char *rest)
+{
+	const bool limits_requests = !strcmp(word, "limit_req") && !strcmp(value, "zone");
+	const char *name = limits_requests ? rest : !strcmp(word, "limit_conn") ? value
+										: "";
+
+	if (strcspn(name, SERVER_CONF_BLANKS))
+		clu_buf_printf(&s->zones_used, "%.*s: ", (int)strcspn(name, SERVER_CONF_BLANKS), name);
+	else if (strstr(word, "zone") || strstr(value, "zone") || strstr(rest, "zone"))
+		clu_buf_printf(&s->zones_defined, "%s %s\n", value, rest);
+}
+
+static void check_zones(struct scan *s)
+{
+	char *list = s->conf.incomplete || s->zones_defined.error ? NULL : s->zones_used.data;
+
+	for (const char *name; list && *(name = strsep(&list, " "));)
+		if (!strstr(clu_buf_text(&s->zones_defined), name))
+			snprintf(s->missing, sizeof(s->missing), "the undefined zone %.*s", (int)strlen(name) - 1, name);
+	clu_buf_free(&s->zones_used);
+	clu_buf_free(&s->zones_defined);
 }
 
 static bool any_may_appear(const char *words)
@@ -134,6 +160,7 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 		check_parent(s, value);
 	if (*value == '/' && !fnmatch("*_cache_path", word, 0))
 		check_cache(s, value);
+	note_zones(s, word, value, rest);
 	server_conf_follow_web(&s->conf, word, value);
 }
 
@@ -237,6 +264,7 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 	else
 		snprintf(s.conf.root, sizeof(s.conf.root), "%.*s", (int)(strrchr(*file, '/') - *file), *file);
 	server_conf_read(&s.conf, *file);
+	check_zones(&s);
 	if (s.is_untestable || s.conf.has_unseen)
 		return CLU_A_UNKNOWN;
 	snprintf(script, sizeof(script), "%s/resource/server_test.sh", clu_path(CLU_PATH_LIBEXEC));

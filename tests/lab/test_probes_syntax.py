@@ -14,11 +14,14 @@ SSL = "".join("LoadModule {0}_module /usr/lib/apache2/modules/mod_{0}.so\n".form
 # A file, texts with the place that is named, and texts that only the service's disk or start makes right.
 OF_NGINX = ("/etc/nginx/conf.d/x.conf",
             {"secret;": "{}:1", "\nserver {": "{}:2", TLS % "/etc/x.pem": "/etc/x.pem", "include /etc/none;": "{}:1",
-             "access_log /var/log/site/log;": "/var/log/site",
+             "access_log /var/log/site/log;": "/var/log/site", "limit_conn few 1;": "the undefined zone few",
+             "limit_req zone=api burst=5; limit_req_zone $host zone=b:1m rate=1r/s;": "the undefined zone api",
              "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
              "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
              "proxy_cache_path /var/cache/site/ keys_zone=a:1m; proxy_cache_path /var/cache/site/api keys_zone=b:1m;",
+             "limit_req zone=a; limit_req_zone ${host}x\n zone=a:1m rate=1r/s;",
+             "limit_conn_zone $host zone=a:1m; limit_conn a 1;", "include /run/made/x.conf; limit_conn a 1;",
              "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",

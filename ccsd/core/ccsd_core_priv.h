@@ -167,7 +167,6 @@ const char *ccsd_change_refusal(struct ccsd_core *c, const struct ccsd_doc *old,
 void ccsd_group_reset(struct ccsd_core *c);
 
 /* ccsd_draft.c */
-unsigned ccsd_count_nodes(const struct ccsd_doc *doc, bool *ret_two_node); /* both may be NULL; 0: not readable */
 void ccsd_draft_find(struct ccsd_core *c);
 bool ccsd_draft_is_held(const struct ccsd_core *c);
 void ccsd_draft_progress(struct ccsd_core *c, const struct clu_event *ev, struct clu_out *out);

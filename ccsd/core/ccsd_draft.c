@@ -12,34 +12,26 @@
 #include "clu_opt.h"
 #include "fenced.pb-c.h"
 
-unsigned ccsd_count_nodes(const struct ccsd_doc *doc, bool *ret_two_node)
+static bool is_of_a_pair(const struct ccsd_doc *doc)
 {
 	static const struct clu_opt two_node = { "two_node", CLU_OPT_BOOL, 0, 0, "0", NULL, 0, false, "a pair" };
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
-	unsigned n = 0;
+	bool pair = false;
 
-	if (doc && clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
-		const struct clu_node *node = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
-
-		for (; node; node = clu_node_next(node, "clusternode"))
-			n++;
-		if (ret_two_node)
-			(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, ret_two_node, &errs);
-	}
+	if (clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0)
+		(void)clu_opt_read(clu_node_child(clu_conf_root(conf), "cman"), &two_node, 1, &pair, &errs);
 	clu_conf_unref(conf);
 	clu_buf_free(&errs);
-	return n;
+	return pair;
 }
 
 void ccsd_draft_find(struct ccsd_core *c)
 {
 	uint64_t agreed = c->newest.version > ccsd_doc_version(c->rec) ? c->newest.version : ccsd_doc_version(c->rec);
-	bool two_node = false;
 
-	/* Without two_node, qnetd or a quorum disk may give quorum to a node that has not met its peer. */
-	c->awaits_peer = ccsd_count_nodes(c->file, &two_node) == 2 || two_node;
-	c->draft = two_node && agreed && ccsd_doc_version(c->file) > agreed;
+	c->awaits_peer = c->file && is_of_a_pair(c->file);
+	c->draft = c->awaits_peer && agreed && ccsd_doc_version(c->file) > agreed;
 }
 
 bool ccsd_awaits_peer(const struct ccsd_core *c)

@@ -5,7 +5,8 @@
  *
  * The mark ends when the edit is offered as an update, or when another member has a copy. Such a file counts at a cold start
  * by its config_version, as does one that was edited on a stopped node, without quorum, in a cluster of one node, or on a node
- * of a pair that still waits for its peer.
+ * of a pair that still waits for its peer. So does one that names another key on a sole member: an arbiter may have given quorum
+ * to a node that missed the change of the key, and that node can get the newer file only by hand.
  */
 #include "ccsd_core_priv.h"
 
@@ -58,11 +59,39 @@ void ccsd_unsent_log(const struct ccsd_core *c, struct clu_out *out)
 			(unsigned long long)ccsd_doc_version(c->file));
 }
 
+static bool has_several_nodes(const struct ccsd_doc *doc)
+{
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
+	bool several = false;
+
+	if (doc && clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs) == 0) {
+		const struct clu_node *first = clu_node_child(clu_node_child(clu_conf_root(conf), "clusternodes"), "clusternode");
+
+		several = first && clu_node_next(first, "clusternode");
+	}
+	clu_conf_unref(conf);
+	clu_buf_free(&errs);
+	return several;
+}
+
+/* The key itself may be copied after the file. */
+static bool brings_missed_key(const struct ccsd_core *c)
+{
+	struct clu_buf findings = CLU_BUF_INIT;
+	uint64_t key = 0;
+	const bool differs = c->n_members == 1 && c->key && c->in_force && ccsd_doc_version(c->unsent) > c->in_force->version &&
+			     (c->key(c->in_force, c->unsent, &key, &findings) < 0 || key);
+
+	clu_buf_free(&findings);
+	return differs;
+}
+
 void ccsd_unsent_saved(struct ccsd_core *c)
 {
-	bool cluster_runs = c->quorate && !c->awaits_peer;
+	bool cluster_runs = c->quorate && !c->awaits_peer && !brings_missed_key(c);
 
-	c->mark = c->mark_path && c->unsent && cluster_runs && ccsd_count_nodes(c->in_force, NULL) > 1 ? c->unsent->digest : 0;
+	c->mark = c->mark_path && c->unsent && cluster_runs && has_several_nodes(c->in_force) ? c->unsent->digest : 0;
 }
 
 void ccsd_unsent_offered(struct ccsd_core *c, const void *data, size_t len)

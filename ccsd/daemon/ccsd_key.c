@@ -15,7 +15,7 @@ static void path_in(const struct ccsd_doc *doc, char ret[PATH_MAX])
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 
-	/* Most files name no key, and a large one takes long to parse. Both documents have been found valid. */
+	/* Most files name no key, and a large one takes long to parse. */
 	if (memmem(doc->data, doc->len, "keyfile", strlen("keyfile")))
 		(void)clu_conf_parse(doc->data, doc->len, "cluster.conf", &conf, &errs);
 	clu_key_path(conf, ret, PATH_MAX);

@@ -136,20 +136,21 @@ def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
         wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
         n2.run("fence_node", "n1", timeout=30, check=True)
         cluster.wait_members(["n2"])
-        n2.write(lab_conf.CLUSTER_CONF, pair_conf(3), 0o640)
+        n2.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(pair_conf(2)), 0o640)
         wait_for(lambda: n2.read("/var/lib/hawser/ccsd.unsent").strip("0\n"), "ccsd to mark the edit")
 
 
-def test_a_copy_counts_on_a_node_that_has_quorum_from_the_arbiter_alone():
+def test_only_a_copy_with_a_new_key_counts_on_a_node_that_has_quorum_from_the_arbiter():
     with lab_ccsd.make(2) as lab:
         node = lab.nodes[0]
         lab_cluster.Cluster(lab, lab_conf.cluster_conf(2, cman=QDEVICE, rm=""))
         start_qnetd(lab)
         lab.boot(node)
         wait_for(lambda: lab_ccsd.history(node), "the history of version 1", timeout=60)
-        node.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(node.read(lab_conf.CLUSTER_CONF)), 0o640)
-        wait_for(lambda: "was not sent" in node.run("clustat", "--problems", timeout=30).out, "ccsd to see the copy")
-        node.run("kill", lab_ccsd.ccsd_pid(node), check=True)
-        wait_for(lambda: not node.pids_of("ccsd"), "ccsd to end")
-        node.run("ccsd", check=True)
+        for cman, is_unsent in ("", True), ('<cman keyfile="/etc/cluster/keys/2.key"/>', False):
+            node.write(lab_conf.CLUSTER_CONF, lab_conf.cluster_conf(2, version=2, cman=cman + QDEVICE, rm=""), 0o640)
+            wait_for(lambda: bool(node.read("/var/lib/hawser/ccsd.unsent").strip("0\n")) == is_unsent, "the mark")
+        put_key([node], 2)
+        node.power_off()
+        lab.boot(node)
         lab_ccsd.wait_version([node], 2)

@@ -83,6 +83,21 @@ static void check_key(const struct cman_plan *p, struct cman_findings *ret)
 	clu_buf_free(&errs);
 }
 
+/* The node that has missed a change may be the one with quorum. A copy of its file would undo that change. */
+static void advise_on_key(const struct cman_plan *p, const char *peer, uint64_t version, struct cman_findings *ret)
+{
+	static const char command[] = "/etc/cluster /etc/ && systemctl restart hawser.target";
+
+	if (version < p->config_version)
+		cman_check_remedy(ret, "%s has the older cluster.conf, so copy the key and that file to it; on %s: scp -rp root@%s:%s",
+			peer, peer, p->nodes[p->own].name, command);
+	else if (version > p->config_version)
+		cman_check_remedy(ret, "copy the key and the newer cluster.conf here: scp -rp root@%s:%s", peer, command);
+	else
+		cman_check_remedy(ret, "copy the key to the node that is left out; if that is this node: scp -rp root@%s:%s", peer,
+			command);
+}
+
 static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, struct cman_findings *ret)
 {
 	const char *name = p->nodes[i].name;
@@ -103,8 +118,7 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 	}
 	if (p->crypto && !peer->key_equal) {
 		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has another key than this node: they cannot talk", name);
-		cman_check_remedy(ret, "on the node that is left out, copy the key and cluster.conf, which may name a new key; "
-				  "if that is this node: scp -rp root@%s:/etc/cluster /etc/ && systemctl restart hawser.target", name);
+		advise_on_key(p, name, f->version, ret);
 		return;		/* nothing else that it says is to be believed */
 	}
 	if (p->crypto)

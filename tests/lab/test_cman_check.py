@@ -122,6 +122,10 @@ def test_key(n1):
     expect(n1, "fault", "key", "can be read by others", "")
     n1.run("sh", "-c", "head -c 256 /dev/urandom >%s; chmod 600 %s" % (KEY, KEY), check=True)
     expect(n1, "fault", "key", "n2 has another key than this node", "copy the key")
+    agreed = n1.read(lab_conf.CLUSTER_CONF)
+    n1.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(agreed), 0o640)
+    expect(n1, "fault", "key", "n2 has another key than this node", "on n2: scp -rp root@n1:")
+    n1.write(lab_conf.CLUSTER_CONF, agreed, 0o640)
     n1.run("rm", KEY, check=True)
     found = look(n1)
     assert [f for f in of(found, "fault", "key") if "is not there" in f["text"]], found

@@ -427,10 +427,23 @@ static bool has_orphans(const struct dlm *d)
 	return false;
 }
 
-/* A new lock needs a handle from an earlier step. The search for locks is slow, so it is made only while lock spaces wait. */
+/* The search is slow. It is needed only in a lock space that waits: one that runs completes its unlocks. */
+static bool may_hold_locks(const struct dlm *d)
+{
+	bool any = false;
+
+	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
+		if (sp->n_locks && dlm_space_runs(d, sp))
+			return true;
+		any = any || sp->n_locks;
+	}
+	return any && (holds_locks(d) || has_orphans(d));
+}
+
+/* A new lock needs a handle from an earlier step. */
 void dlm_spaces_tell_idle(struct dlm *d)
 {
-	const bool idle = d->used && !has_handles(d) && (d->idle || (!dlm_gate(d) && !holds_locks(d) && !has_orphans(d)));
+	const bool idle = d->used && !has_handles(d) && (d->idle || !may_hold_locks(d));
 
 	if (d->used && idle != d->idle)
 		clu_out_device(d->out, DLM_ASK_IDLE, idle, NULL, 0);

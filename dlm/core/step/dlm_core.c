@@ -312,7 +312,7 @@ static uint32_t dlm_weight(const void *core)
 	uint32_t weight = 0;
 
 	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
-		if (sp->n_locks)
+		if (sp->n_locks && !d->idle)
 			return 2;
 		if (sp->members.n && sp->phase == DLM_RUNNING)
 			weight = 1;

@@ -346,7 +346,9 @@ renew_copy()
 	[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
 	read_addresses
 	# A reload by hand may have bound a new port on the wildcard address. The server cannot bind it on another one as well.
-	wildcard_ports=" $(ss -Hltunp | awk -v owner="pid=$main," 'index($0, owner) && sub(/^(\*|0\.0\.0\.0|\[::\]):/, "", $5) { printf "%s ", $5 }')"
+	# The words are like tcp4:80 and udp6:443.
+	wildcard_ports=" $(ss -Hltunp | awk -v owner="pid=$main," 'index($0, owner) &&
+		(sub(/^0\.0\.0\.0:/, "4:", $5) || sub(/^(\*|\[::\]):/, "6:", $5)) { printf "%s%s ", $1, $5 }')"
 	export wildcard_ports
 	configure
 }

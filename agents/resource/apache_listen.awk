@@ -29,7 +29,7 @@ function listen(line,    word, place, host, port, list, n, i, v6, text)
 		return ""
 	host = port = place
 	sub(/.*:/, "", port)
-	if (index(ENVIRON["wildcard_ports"], " " port " "))
+	if (ENVIRON["wildcard_ports"] ~ " tcp[46]:" port " ")
 		return ""
 	sub(/:?[0-9]+$/, "", host)
 	n = split(ENVIRON["addresses"], list, " ")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # With conf_tokens.awk: copies nginx's configuration ENVIRON["config"] so that each listen on a wildcard names
-# ENVIRON["addresses"]. ENVIRON["pid_file"], if set, replaces the pid file. Prints the configured one.
+# ENVIRON["addresses"], unless it is one of ENVIRON["wildcard_ports"]. ENVIRON["pid_file"], if set, replaces the pid file.
+# Prints the configured one.
 
 function shell_quoted(text)
 {
@@ -21,21 +22,29 @@ function expand(name,    command, one, list)
 	return list
 }
 
+function protocol(rest)
+{
+	return rest ~ / (udp|quic)( |$)/ ? "udp" : "tcp"
+}
+
+function is_on_wildcard(v6, port, rest)
+{
+	return index(ENVIRON["wildcard_ports"], " " protocol(rest) (v6 ? 6 : 4) ":" port " ")
+}
+
 # A server block may name an address and port only once.
 function listen_once(place, rest,    key)
 {
-	key = servers SUBSEP place SUBSEP (rest ~ / (udp|quic)( |$)/)
+	key = servers SUBSEP place SUBSEP protocol(rest)
 	if (key in taken)
 		return ""
 	taken[key]
 	return "listen " place rest "; "
 }
 
-# The addresses of the wildcard's family, or all if the service has none of it. ENVIRON["wildcard_ports"] keep the wildcard.
+# The addresses of the wildcard's family, or all if the service has none of it.
 function listen_all(v6, port, rest,    i, text, any)
 {
-	if (index(ENVIRON["wildcard_ports"], " " port " "))
-		return listen_once((v6 ? "[::]:" : "*:") port, rest)
 	for (i = 1; i <= n_addresses; i++)
 		any = any || (address[i] ~ /:/) == v6
 	for (i = 1; i <= n_addresses; i++)
@@ -68,6 +77,8 @@ function statement(text, end,    place, port, rest, i, dual)
 	sub(/^(\*|0\.0\.0\.0|\[::\]):?/, "", port)
 	if (port == "")
 		port = 80
+	if (is_on_wildcard(place ~ /^\[/, port, rest))
+		return text
 	text = listen_all(place ~ /^\[/, port, rest)
 	return text (dual ? listen_all(0, port, rest) : "")
 }
@@ -75,7 +86,7 @@ function statement(text, end,    place, port, rest, i, dual)
 # A web server without a listen has *:80.
 function block_end()
 {
-	return context == "/http/server" && !listens ? listen_all(0, 80, "") : ""
+	return context == "/http/server" && !listens && !is_on_wildcard(0, 80, "") ? listen_all(0, 80, "") : ""
 }
 
 function file_end()

@@ -394,11 +394,25 @@ def test_a_port_that_a_reload_has_bound_on_the_wildcard_stays_there(node, templa
     resource.do("monitor", OCF_CHECK_LEVEL=10)
 
 
+@pytest.mark.parametrize("listen, socket", [("[::]:81", "[::]:81 "), ("[::]:86 ipv6only=off", "*:86 ")])
+def test_nginx_keeps_only_the_wildcard_that_it_has_bound(node, templates, listen, socket):
+    resource = make_server(node, templates, "nginx", "a", "n", "/var/family")
+    sh(node, "sed -i 's/listen ....:81;//' /var/family/x.site")
+    node.write("/var/family/y.site", "")
+    resource.do("start")
+    node.write("/var/family/y.site", "server { listen %s; }\n" % listen)
+    sh(node, "kill -s HUP $(cat /run/server.pid)")
+    wait_for(lambda: socket in sh(node, "ss -ltn"), "the wildcard")
+    sh(node, "sed -i \"s/'a'/new/\" /var/family/x.site; /run/hawser-resources/nginx-n/reload")
+    wait_for(lambda: who_answers(node, "nginx", IPS["a"]) == "new", "the edit")
+
+
 def test_a_copy_that_nginx_has_refused_gets_the_correction(node, templates):
     resource = make_server(node, templates, "nginx", "a", "n", "/var/refused")
     resource.do("start")
-    sh(node, "sed -i 's/return/retrun/' /var/refused/x.site; /run/hawser-resources/nginx-n/reload")
-    wait_for(lambda: "retrun" in node.read("/var/log/nginx.log"), "the refusal")
+    sh(node, "sed -i 's/return/retrun/' /var/refused/x.site")
+    done = node.run("/run/hawser-resources/nginx-n/reload", timeout=SLOW)
+    assert done.code and "runs with the former one" in done.err, done
     sh(node, "sed -i \"s/retrun/return/; s/'a'/new/\" /var/refused/x.site")
 
     def is_loaded():

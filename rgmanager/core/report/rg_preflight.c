@@ -28,8 +28,9 @@ struct rg_preflight {
 	bool active_only; /* preflight_interval="0": a check only finds out what is active here, for the answers */
 	uint64_t request, serves; /* the last request of the group; the one that the check under way began after */
 	struct {
-		uint64_t ms, version, round, stops, starts;
+		uint64_t ms, version, round, stops, starts, changes;
 	} began; /* the last check */
+	uint64_t changes, changes_checked; /* events of the kernel: all, and those before the last check that has ended */
 	bool urgent; /* somebody waits for it */
 	bool probes; /* it asks the agents too */
 	bool hindered; /* it has found an obstacle, which a stop may remove */
@@ -242,6 +243,7 @@ static void finish(struct rg *rg, const char *failure)
 	bool changed;
 
 	p->broken = failure != NULL;
+	p->changes_checked = p->began.changes;
 	p->hindered = !failure && rg_say_checked(rg, &p->run, p->began.round);
 	if (p->hindered && p->due_ms > rg->now_ms + RECHECK_MS)
 		schedule(rg, RECHECK_MS);
@@ -338,10 +340,17 @@ static struct rg_inst *newest_tree(const struct rg_svc *s)
 	return s->local->next ? s->local->next : s->local->tree;
 }
 
+bool rg_preflight_lags(const struct rg *rg)
+{
+	return is_in_force(rg) && !rg->preflight->broken && rg->preflight->changes_checked != rg->preflight->changes;
+}
+
 static bool is_awaited(const struct rg *rg)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
+	if (rg->shutdown_by_ms && rg_preflight_lags(rg))
+		return true;
 	return me && me->answers && !rg->preflight->broken && (!me->checked || me->round < rg->cluster.round);
 }
 
@@ -385,6 +394,7 @@ static void begin(struct rg *rg)
 	p->began.round = c->round;
 	p->began.stops = rg->stops;
 	p->began.starts = rg->starts;
+	p->began.changes = p->changes;
 	schedule(rg, p->interval_ms);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		if (c->svcs[i]->owner == rg->self && c->svcs[i]->state != RG_STOPPING)
@@ -487,19 +497,25 @@ void rg_preflight_view(struct rg *rg, bool send_again)
 		rg->preflight->began.round = 0;
 }
 
-void rg_preflight_soon(struct rg *rg)
+static void check_soon(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
 	uint64_t due_ms = rg->now_ms + EVENT_MS;
 
-	if (!p)
-		return;
 	if (due_ms < p->began.ms + SETTLE_MS)
 		due_ms = p->began.ms + SETTLE_MS;
 	if (due_ms < p->due_ms)
 		p->due_ms = due_ms;
 	if (due_ms + SETTLE_MS < p->latest_ms)
 		p->latest_ms = due_ms + SETTLE_MS;
+}
+
+void rg_preflight_soon(struct rg *rg)
+{
+	if (!rg->preflight)
+		return;
+	rg->preflight->changes++;
+	check_soon(rg);
 }
 
 void rg_preflight_act(struct rg *rg)
@@ -527,7 +543,7 @@ void rg_preflight_act(struct rg *rg)
 	if (p->began.starts != rg->starts && !p->active_only && p->due_ms > rg->now_ms + SETTLE_MS)
 		p->due_ms = rg->now_ms + SETTLE_MS;
 	if (p->hindered && p->began.stops != rg->stops)
-		rg_preflight_soon(rg);
+		check_soon(rg);
 	if (!p->child && !rg->answers_under_way && (rg->now_ms >= p->due_ms || is_awaited(rg))) {
 		if (!is_awaited(rg) && rg->now_ms < p->latest_ms && is_busy(rg))
 			p->due_ms = rg->now_ms + SETTLE_MS;

@@ -14,6 +14,7 @@ uint64_t rg_preflight_deadline(const struct rg *rg);
 bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 void rg_preflight_received(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 void rg_preflight_soon(struct rg *rg); /* something has changed on this node */
+bool rg_preflight_lags(const struct rg *rg); /* no check has seen the last such change */
 void rg_preflight_free(struct rg *rg);
 
 void rg_preflight_ask_all(struct rg *rg); /* every member checks now */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* An rgmanager that ends in order: what it stops, what it leaves running, and who has to know that first. */
+#include "rg_preflight.h"
 #include "rg_report_priv.h"
 
 #define STANDBY_S 60u
+#define CHECK_S 3u
 
 /* The next of this node's primaries, from *at on, whose succession is `least` or a later value. */
 static const struct rg_svc *next_unprotected(const struct rg *rg, enum rg_succession least, unsigned *at)
@@ -31,12 +33,20 @@ void rg_shutdown_ask(struct rg *rg)
 			"no standby is in sync yet, so the shutdown waits for one", "limit_s=%u", STANDBY_S);
 }
 
+/* Until when the shutdown waits for a check; 0: it does not. The others know of a disk mounted by hand only from that check. */
+static uint64_t check_by_ms(const struct rg *rg)
+{
+	const uint64_t end_ms = rg->shutdown_by_ms - (STANDBY_S - CHECK_S) * 1000;
+
+	return rg->shutdown_by_ms && rg->now_ms < end_ms && rg_preflight_lags(rg) ? end_ms : 0;
+}
+
 /* A standby that has just started needs its primary to get in sync. Until then this node goes on as usual. */
 void rg_shutdown_begin(struct rg *rg)
 {
 	const struct rg_svc *s;
 
-	if (!rg->shutdown_by_ms ||
+	if (!rg->shutdown_by_ms || check_by_ms(rg) ||
 		(rg->now_ms < rg->shutdown_by_ms && next_unprotected(rg, RG_SUCCESSION_PENDING, &(unsigned){ 0 })))
 		return;
 	rg->shutdown_by_ms = 0;
@@ -48,7 +58,8 @@ void rg_shutdown_begin(struct rg *rg)
 
 uint64_t rg_shutdown_begin_deadline(const struct rg *rg)
 {
-	return rg->shutdown_by_ms ? rg->shutdown_by_ms : CLU_NEVER;
+	return check_by_ms(rg) ?: rg->shutdown_by_ms ?
+						     : CLU_NEVER;
 }
 
 bool rg_nothing_here(struct rg *rg)

@@ -130,8 +130,9 @@ static bool is_active_elsewhere(struct rg *rg, struct rg_svc *s, uint32_t node)
 
 	if (!o)
 		return false;
-	snprintf(why, sizeof(why), "%.150s; it starts when that has ended%s", o->why,
-		rg_is_member(&rg->cluster, o->nodeid) ? "" : " and hawser.target runs there again; see clusvcadm --why");
+	snprintf(why, sizeof(why), "%.150s; %s", o->why,
+		rg_is_member(&rg->cluster, o->nodeid) ? "it starts when that has ended"
+						      : "that node has left, so its end is not seen; see clusvcadm --why");
 	rg_svc_answer(rg, s, RG_EAGAIN, why);
 	return true;
 }

@@ -194,6 +194,12 @@ static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, stru
 
 	if (!o)
 		return false;
+	if (!rg_is_member(&rg->cluster, o->nodeid) && !clu_conf_node_name(rg->cluster.rm->conf, o->nodeid)) {
+		clu_buf_printf(wait, "an operator on a node that was removed: %s", o->why);
+		clu_buf_printf(&remedy->text, "unmount or remove it on that machine, then: clusvcadm --force -d %s; clusvcadm -e %s",
+			s->name, s->name);
+		return true;
+	}
 	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
 	if (!rg_is_member(&rg->cluster, o->nodeid))
 		clu_buf_printf(&remedy->text, "unmount or remove it, then start hawser.target on %s; if you know that this node is off, "

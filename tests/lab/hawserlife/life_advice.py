@@ -82,10 +82,12 @@ class Advice:
     def remember(self) -> bool:
         """Undoes the forgotten work that a tool names. True: there was some."""
         admin, count = self.admin, len(self.admin.leftovers)
-        nodes = admin.awake({left.node for left in admin.forgotten()})
+        removed = [left for left in admin.leftovers if left.node not in admin.site.members and left.boot is not None]
+        nodes = admin.awake({left.node for left in admin.forgotten()} | set(admin.running()[:1] if removed else ()))
         texts = [text for found in admin.pool.map(self.complaints, nodes) for text in found]
-        for left in admin.forgotten():
-            if left.node in nodes and (text := next(filter(left.is_named_in, texts), None)):
+        for left in admin.forgotten() + removed:
+            if (left.node in nodes or left in removed and left.node.is_up()) and (
+                    text := next(filter(left.is_named_in, texts), None)):
                 admin.log("remembers that %s, since a tool says: %s" % (left, text.strip()))
                 admin.clean_up(left)
                 self.typed.clear()  # a remedy that has failed may work now

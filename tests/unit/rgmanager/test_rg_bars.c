@@ -187,6 +187,46 @@ static void a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_dow
 	}
 }
 
+static void a_node_reports_a_new_mount_before_it_leaves(void **state)
+{
+	for (int check_hangs = 0; check_hangs < 2; check_hangs++) {
+		struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, NULL);
+
+		w_step(w, 2, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device.what = RG_DEVICE_CHANGED });
+		w_step(w, 2, &(struct clu_event){ .type = CLU_EV_SHUTDOWN });
+		w_run(w);
+		if (check_hangs)
+			w_time(w, 3000);
+		else
+			answer_all(w, "D");
+		assert_true(w->exited[2]);
+		assert_int_equal(rg_obstacle_at(w_svc(w, 1, DB), 2, RG_ACTIVE_THERE) == NULL, check_hangs);
+		w_free(w);
+	}
+}
+
+static void the_advice_ends_the_bar_of_a_node_that_was_removed(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, NULL);
+
+	w_op(w, 1, "enable", DB, 1);
+	answer_all(w, "D");
+	w_ends(w, 2);
+	w_config(w, "<cluster name='alpha' config_version='2'><clusternodes><clusternode name='n1' nodeid='1'/>"
+		    "<clusternode name='n3' nodeid='3'/></clusternodes><rm>" DOMAINS WITH_DISK("autostart='0'") TAIL);
+	check_again(w, NULL);
+	assert_false(w_logged(w, "start fs:f"));
+	assert_non_null(strstr(w_told(w, 1, DB)->wait, "a node that was removed"));
+	assert_non_null(strstr(w_told(w, 1, DB)->remedy, "clusvcadm --force -d " DB "; clusvcadm -e " DB));
+	w->force = true;
+	assert_int_equal(move(w, "disable", DB, 0), RG_ESUCCESS);
+	w->force = false;
+	w_op(w, 1, "enable", DB, 1);
+	answer_all(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_failover_waits_for_no_node_that_has_left(void **state)
 {
 	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
@@ -209,6 +249,8 @@ int main(void)
 		cmocka_unit_test(the_bar_of_a_node_that_has_left_returns_with_the_disk),
 		cmocka_unit_test(a_node_that_has_left_bars_each_of_its_disks),
 		cmocka_unit_test(a_start_waits_for_a_holder_that_has_left_until_it_is_known_to_be_down),
+		cmocka_unit_test(a_node_reports_a_new_mount_before_it_leaves),
+		cmocka_unit_test(the_advice_ends_the_bar_of_a_node_that_was_removed),
 		cmocka_unit_test(a_failover_waits_for_no_node_that_has_left),
 	};
 

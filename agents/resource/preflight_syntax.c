@@ -87,10 +87,12 @@ static void check_cache(struct scan *s, const char *path)
 /* nginx looks for the zones of its limits only after the point at which its test ends. */
 static void note_zones(struct scan *s, const char *word, const char *value, const char *rest)
 {
-	const bool limits_requests = !strcmp(word, "limit_req") && !strcmp(value, "zone");
-	const char *name = limits_requests ? rest : !strcmp(word, "limit_conn") ? value
-										: "";
+	const char *name = "";
 
+	if (!strcmp(word, "limit_req") && !strcmp(value, "zone"))
+		name = rest;
+	else if (!strcmp(word, "limit_conn"))
+		name = value;
 	if (strcspn(name, SERVER_CONF_BLANKS))
 		clu_buf_printf(&s->zones_used, "%.*s: ", (int)strcspn(name, SERVER_CONF_BLANKS), name);
 	else if (strstr(word, "zone") || strstr(value, "zone") || strstr(rest, "zone"))

@@ -83,14 +83,15 @@ static void check_key(const struct cman_plan *p, struct cman_findings *ret)
 	clu_buf_free(&errs);
 }
 
-/* The node that has missed a change may be the one with quorum. A copy of its file would undo that change. */
+/* The node that has missed a change may be the one with quorum. And a higher version may be an unsent edit. */
 static void advise_on_key(const struct cman_plan *p, const char *peer, uint64_t version, struct cman_findings *ret)
 {
 	static const char command[] = "/etc/cluster /etc/ && systemctl restart hawser.target";
 
 	if (version < p->config_version)
-		cman_check_remedy(ret, "%s has the older cluster.conf, so copy the key and that file to it; on %s: scp -rp root@%s:%s",
-			peer, peer, p->nodes[p->own].name, command);
+		cman_check_remedy(ret, "if \"ccs_tool history\" lists version %llu here, copy the key and cluster.conf to the node "
+				       "that has missed it; on %s: scp -rp root@%s:%s; if not, copy them from %s to this node",
+			(unsigned long long)p->config_version, peer, p->nodes[p->own].name, command, peer);
 	else if (version > p->config_version)
 		cman_check_remedy(ret, "copy the key and the newer cluster.conf here: scp -rp root@%s:%s", peer, command);
 	else

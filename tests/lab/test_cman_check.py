@@ -125,6 +125,7 @@ def test_key(n1):
     agreed = n1.read(lab_conf.CLUSTER_CONF)
     n1.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(agreed), 0o640)
     expect(n1, "fault", "key", "n2 has another key than this node", "on n2: scp -rp root@n1:")
+    expect(n1, "fault", "key", "n2 has another key than this node", "if not, copy them from n2 to this node")
     n1.write(lab_conf.CLUSTER_CONF, agreed, 0o640)
     n1.run("rm", KEY, check=True)
     found = look(n1)

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -29,37 +30,60 @@ enum { EXIT_FINE = 0, EXIT_FAULT = 1, EXIT_DOUBT = 3 };
 void cman_check_add(struct cman_findings *ret, const char *part, enum cman_verdict verdict, const char *remedy,
 		    const char *fmt, ...)
 {
-	struct cman_finding *f;
+	struct cman_finding *f = ret->lacks_memory ? NULL : reallocarray(ret->f, ret->n + 1, sizeof(*f));
 	va_list ap;
 
-	if (ret->n == CMAN_CHECK_MAX)
+	if (!f) {
+		ret->lacks_memory = true;
 		return;
-	f = &ret->f[ret->n++];
-	f->part = part;
-	f->origin = NULL;
-	f->verdict = verdict;
+	}
+	ret->f = f;
+	f += ret->n++;
+	*f = (struct cman_finding){ .part = part, .verdict = verdict };
 	va_start(ap, fmt);
-	vsnprintf(f->text, sizeof(f->text), fmt, ap);
+	clu_buf_vprintf(&f->text, fmt, ap);
 	va_end(ap);
-	snprintf(f->remedy, sizeof(f->remedy), "%s", remedy ? remedy : "");
+	if (remedy)
+		clu_buf_str(&f->remedy, remedy);
+	ret->lacks_memory = f->text.error || f->remedy.error;
+}
+
+static struct cman_finding *last_added(struct cman_findings *ret)
+{
+	return ret->n && !ret->lacks_memory ? &ret->f[ret->n - 1] : NULL;
 }
 
 void cman_check_remedy(struct cman_findings *ret, const char *fmt, ...)
 {
-	struct cman_finding *f = ret->n ? &ret->f[ret->n - 1] : NULL;
+	struct cman_finding *f = last_added(ret);
 	va_list ap;
 
 	if (!f)
 		return;
+	clu_buf_free(&f->remedy);
 	va_start(ap, fmt);
-	vsnprintf(f->remedy, sizeof(f->remedy), fmt, ap);
+	clu_buf_vprintf(&f->remedy, fmt, ap);
 	va_end(ap);
+	ret->lacks_memory = f->remedy.error;
 }
 
 void cman_check_origin(struct cman_findings *ret, json_t *finding)
 {
-	if (ret->n && ret->n < CMAN_CHECK_MAX)
-		ret->f[ret->n - 1].origin = json_incref(finding);
+	struct cman_finding *f = last_added(ret);
+
+	if (f)
+		f->origin = json_incref(finding);
+}
+
+void cman_findings_free(struct cman_findings *f)
+{
+	for (unsigned i = 0; i < f->n; i++) {
+		clu_buf_free(&f->f[i].text);
+		clu_buf_free(&f->f[i].remedy);
+		json_decref(f->f[i].origin);
+	}
+	free(f->f);
+	*f = (struct cman_findings){ 0 };
 }
 
 /* Each line of what another part of the program found; it names its remedies itself. */
@@ -192,13 +216,13 @@ static void check_file_in_force(const struct clu_conf *in_force, struct cman_fin
 static json_t *finding_json(const struct cman_finding *x, const char *verdict)
 {
 	json_t *f = clu_finding_json(&(struct clu_finding){ x->part, x->verdict >= CMAN_DOUBT ? verdict : "notice",
-		.cause = x->text, .remedy = x->remedy });
+		.cause = clu_buf_text(&x->text), .remedy = clu_buf_text(&x->remedy) });
 
 	for (const char *const *key = ABOUT("kind", "about", "actions"); x->origin && *key; key++)
 		json_object_set(f, *key, json_object_get(x->origin, *key));
 	/* COMPAT: the members of release 1.0.0. */
 	json_object_update_new(f,
-		json_pack("{s:s, s:s, s:o}", "part", x->part, "verdict", verdict, "text", clu_json_text(x->text)));
+		json_pack("{s:s, s:s, s:o}", "part", x->part, "verdict", verdict, "text", clu_json_text(clu_buf_text(&x->text))));
 	return f;
 }
 
@@ -216,9 +240,13 @@ int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *
 		json_array_append_new(list, finding_json(x, words[x->verdict]));
 		if (json)
 			continue;
-		clu_buf_printf(ret, "%-8s %-9s %s\n", words[x->verdict], x->part, x->text);
-		if (*x->remedy)
-			clu_buf_printf(ret, "%-18s -> %s\n", "", x->remedy);
+		clu_buf_printf(ret, "%-8s %-9s %s\n", words[x->verdict], x->part, clu_buf_text(&x->text));
+		if (x->remedy.len)
+			clu_buf_printf(ret, "%-18s -> %s\n", "", clu_buf_text(&x->remedy));
+	}
+	if (f->lacks_memory) {
+		fputs("cman_tool: the report is incomplete: out of memory; free some, and repeat the check\n", stderr);
+		count[CMAN_FAULT]++;
 	}
 	root = json_pack("{s:i, s:i, s:i, s:o}", "faults", (int)count[CMAN_FAULT], "warnings", (int)count[CMAN_DOUBT], "unknown",
 			 (int)count[CMAN_UNSURE], "findings", list);
@@ -237,8 +265,8 @@ int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *
 
 int cman_check(const char *name, const struct cman_overrides *over, bool json)
 {
-	static struct cman_findings found;
 	static struct cman_plan plan;
+	struct cman_findings found = { 0 };
 	struct clu_buf out = CLU_BUF_INIT, lines = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	bool running;
@@ -269,6 +297,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 	}
 	clu_buf_free(&lines);
 	code = cman_check_report(&found, json, &out);
+	cman_findings_free(&found);
 	fputs(clu_buf_text(&out), stdout);
 	clu_buf_free(&out);
 	clu_conf_unref(conf);

@@ -11,22 +11,24 @@
 
 #include "cman_info.h"
 
-#define CMAN_CHECK_MAX 512
-
 enum cman_verdict { CMAN_FINE, CMAN_UNSURE, CMAN_DOUBT, CMAN_FAULT };	/* ok, unknown, warning, fault */
 
 struct cman_finding {
 	const char *part;	/* "names", "ports", ...: static */
 	enum cman_verdict verdict;
-	char text[800];		/* what is, and why that matters */
-	char remedy[300];	/* what to do; "" when nothing is */
+	struct clu_buf text;	/* what is, and why that matters */
+	struct clu_buf remedy;	/* what to do; empty when nothing is */
 	json_t *origin;		/* the finding of clu_finding.h that it repeats; NULL: its part is its kind */
 };
 
+/* No finding is dropped or cut: the last one may be the fault, and a remedy may end with a command. */
 struct cman_findings {
-	unsigned n;		/* more than CMAN_CHECK_MAX are dropped */
-	struct cman_finding f[CMAN_CHECK_MAX];
+	unsigned n;
+	struct cman_finding *f;
+	bool lacks_memory;	/* the report then has a fault */
 };
+
+void cman_findings_free(struct cman_findings *f);
 
 /* remedy NULL: none. */
 void cman_check_add(struct cman_findings *ret, const char *part, enum cman_verdict verdict, const char *remedy,

@@ -12,7 +12,7 @@
 #include "clu_resource.h"
 #include "collect.h"
 
-#define MOST_LINES 150 /* of problems, and of services: the report has room for CMAN_CHECK_MAX */
+#define MOST_LINES 150 /* of services that survive as expected */
 
 /* word: a severity, or the answer to "survives". */
 static enum cman_verdict verdict_of(const char *word)
@@ -42,16 +42,13 @@ static void add_problems(const json_t *problems, const struct clu_conf *conf, co
 	unsigned begin = ret->n;
 	json_t *p;
 
-	for (size_t i = 0; i < MOST_LINES && (p = json_array_get(problems, i)); i++) {
+	for (size_t i = 0; (p = json_array_get(problems, i)); i++) {
 		if (is_left_out(p, conf, own_name))
 			continue;
 		cman_check_add(ret, "cluster", verdict_of(text_of(p, "severity")), text_of(p, "remedy"), "%s: %s",
 			text_of(p, "title"), text_of(p, "cause"));
 		cman_check_origin(ret, p);
 	}
-	if (json_array_size(problems) > MOST_LINES)
-		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --problems", "%zu further problems are not listed here",
-			json_array_size(problems) - MOST_LINES);
 	if (ret->n == begin)
 		cman_check_add(ret, "cluster", CMAN_FINE, NULL, "it has no problems");
 }
@@ -70,7 +67,7 @@ static void add_survival(const json_t *nodes, struct cman_findings *ret)
 			const char *to = text_of(s, "to"), *why = text_of(s, "why");
 			bool is_fine = *to || json_is_true(json_object_get(s, "expected"));
 
-			if (++lines <= MOST_LINES)
+			if (!is_fine || ++lines <= MOST_LINES)
 				cman_check_add(ret, "survival", is_fine ? CMAN_FINE : CMAN_DOUBT, NULL,
 					"if %s fails: %s %s%s%s%s", name,
 					text_of(s, "service"), *to ? "moves to " : "stays down", to, *why ? ": " : "", why);

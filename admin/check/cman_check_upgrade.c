@@ -355,8 +355,8 @@ static void check_quorum(const struct cman_info *info, struct cman_findings *ret
 
 int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool json)
 {
-	static struct cman_findings found;
 	static struct cman_plan plan;
+	struct cman_findings found = { 0 };
 	struct clu_buf out = CLU_BUF_INIT;
 	const struct cman_info *info;
 	struct clu_conf *conf = NULL;
@@ -386,6 +386,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		}
 	}
 	code = cman_check_report(&found, json, &out);
+	cman_findings_free(&found);
 	fputs(clu_buf_text(&out), stdout);
 	clu_buf_free(&out);
 	clu_conf_unref(conf);

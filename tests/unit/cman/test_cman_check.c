@@ -37,7 +37,7 @@ static void expect(const struct cman_findings *f, int code, const char *text)
 static void test_report(void **state)
 {
 	struct clu_buf more = CLU_BUF_INIT;
-	static struct cman_findings f;
+	struct cman_findings f = { 0 };
 
 	cman_check_add(&f, "names", CMAN_FINE, NULL, "%u names", 3u);
 	cman_check_add(&f, "firewall", CMAN_UNSURE, "run this as root", "not known");
@@ -49,11 +49,12 @@ static void test_report(void **state)
 	expect(&f, 1, "ok       names     3 names\nunknown  firewall  not known\n                   -> run this as root\n"
 	       "warning  clock     drifts\n                   -> install chrony\nfault    ports     taken\n                   -> end it\n"
 	       "1 fault, 1 warning.\n");
+	cman_findings_free(&f);
 }
 
 static void test_json(void **state)
 {
-	static struct cman_findings f;
+	struct cman_findings f = { 0 };
 	struct clu_buf b = CLU_BUF_INIT;
 	json_t *root, *one;
 
@@ -69,23 +70,30 @@ static void test_json(void **state)
 	assert_string_equal(json_string_value(json_object_get(one, "remedy")), "end it");
 	json_decref(root);
 	clu_buf_free(&b);
+	cman_findings_free(&f);
 }
 
-/* More than fit are dropped, not written behind the end. */
-static void test_many(void **state)
+static void test_fault_after_many_warnings_is_reported_whole(void **state)
 {
-	static struct cman_findings f;
+	struct cman_findings f = { 0 };
+	struct clu_buf b = CLU_BUF_INIT;
 
-	for (unsigned i = 0; i < CMAN_CHECK_MAX + 3; i++)
-		cman_check_add(&f, "x", CMAN_FINE, NULL, "%u", i);
-	assert_int_equal(f.n, CMAN_CHECK_MAX);
+	for (unsigned i = 0; i < 2000; i++)
+		cman_check_add(&f, "config", CMAN_DOUBT, NULL, "%u", i);
+	cman_check_add(&f, "cluster", CMAN_FAULT, NULL, "%2000s", "end of the text");
+	cman_check_remedy(&f, "umount %2000s", "/srv/data");
+	assert_int_equal(cman_check_report(&f, false, &b), 1);
+	assert_non_null(strstr(clu_buf_text(&b), "end of the text\n"));
+	assert_non_null(strstr(clu_buf_text(&b), " /srv/data\n1 fault, 2000 warnings.\n"));
+	clu_buf_free(&b);
+	cman_findings_free(&f);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_hosts_line), cmocka_unit_test(test_report), cmocka_unit_test(test_json),
-		cmocka_unit_test(test_many),
+		cmocka_unit_test(test_fault_after_many_warnings_is_reported_whole),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -65,7 +65,7 @@ static void note_links(struct scan *s, const char *folder)
 static void note_path(struct scan *s, const char *name, bool has_pages)
 {
 	char fixed[PATH_MAX], path[PATH_MAX];
-	size_t len = strcspn(name, SERVER_CONF_BLANKS "$%");
+	size_t len = strcspn(name, "$%");
 
 	if (*name != '/')
 		return;
@@ -85,14 +85,18 @@ static void note_path(struct scan *s, const char *name, bool has_pages)
 static void web_statement(void *scan, const char *word, const char *value, const char *rest)
 {
 	const bool is_alias = strcasestr(word, "alias");
+	char copy[PATH_MAX], *more = copy;
 	struct scan *s = scan;
+	const char *second;
 
 	if (*word == '<' || !strcasecmp(word, "location"))
 		return;
-	rest += strspn(rest, SERVER_CONF_BLANKS);
-	if (!is_alias || !*rest)
+	snprintf(copy, sizeof(copy), "%s", rest);
+	second = server_conf_next_value(&more);
+	if (!is_alias || !second)
 		note_path(s, value, is_alias || !strcasecmp(word, "root") || strcasestr(word, "DocumentRoot"));
-	note_path(s, rest, is_alias);
+	if (second)
+		note_path(s, second, is_alias);
 	if (s->uses_dir)
 		return;
 	server_conf_follow_web(&s->conf, word, value);
@@ -192,6 +196,7 @@ static void any_statement(void *scan, const char *word, const char *value, const
 
 	if (*word == ';')
 		return;
+	note_path(s, value, false);
 	note_words(s, word, false);
 	note_words(s, value, false);
 	note_words(s, rest, false);

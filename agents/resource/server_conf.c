@@ -17,13 +17,25 @@
 #define MAX_FILES 2000u
 #define MAX_DEPTH 8u
 
+const char *server_conf_next_value(char **rest)
+{
+	char *begin = *rest ? *rest + strspn(*rest, " \t=") : NULL;
+	char *end = begin && (*begin == '"' || *begin == '\'') && begin[1] == '/' ? strchr(begin + 1, *begin) : NULL;
+
+	if (!end)
+		return strtok_r(NULL, SERVER_CONF_BLANKS, rest);
+	*end = '\0';
+	*rest = end + 1;
+	return begin + 1;
+}
+
 static void scan_line(struct server_conf *c, char *line)
 {
 	line[strncmp(line + strspn(line, SERVER_CONF_BLANKS), "//", 2) ? strcspn(line, "#") : 0] = '\0';
 	while (line) {
 		char *rest = NULL;
 		const char *word = strtok_r(strsep(&line, c->ends), SERVER_CONF_BLANKS, &rest);
-		const char *value = word ? strtok_r(NULL, SERVER_CONF_BLANKS, &rest) : NULL;
+		const char *value = word ? server_conf_next_value(&rest) : NULL;
 
 		if (word)
 			c->statement(c->ctx, word, value ? value : "", rest ? rest : "");

@@ -19,6 +19,8 @@ struct server_conf {
 	bool has_unseen; /* one of those may exist: it is on a disk of a service, or beyond the bounds */
 };
 
+/* Cuts the next value off *rest, or returns NULL. A path in quotes may hold blanks. */
+const char *server_conf_next_value(char **rest);
 void server_conf_read(struct server_conf *c, const char *name);
 /* Reads the files that match the pattern, with `more` appended to it. */
 void server_conf_include(struct server_conf *c, const char *pattern, const char *more);

@@ -517,7 +517,9 @@ def test_a_web_server_keeps_the_disk_with_its_pages(cluster, server):
     assert "would lose the disk in /var/my-data, where process" in put(n2, IP + server).err
     sh(n1, "rm /var/www/html/more")
     if server == NGINX:
-        for line in "ssl_certificate /var/my-data/more;", "set $base /var/my-data; root $base/more;", "root /var;":
+        sh(n1, "ln -s my-data '/var/our site'")
+        for line in ("ssl_certificate /var/my-data/more;", "set $base /var/my-data; root $base/more;", "root /var;",
+                     'root "/var/our site/more";', 'set $base "/var/our site"; root $base/more;'):
             n1.write("/etc/nginx/conf.d/more.conf", "server { %s }" % line)
             assert "would lose the disk" in put(n2, IP + server).err, line
         sh(n1, "rm /etc/nginx/conf.d/more.conf")

@@ -15,6 +15,7 @@ SSL = "".join("LoadModule {0}_module /usr/lib/apache2/modules/mod_{0}.so\n".form
 OF_NGINX = ("/etc/nginx/conf.d/x.conf",
             {"secret;": "{}:1", "\nserver {": "{}:2", TLS % "/etc/x.pem": "/etc/x.pem", "include /etc/none;": "{}:1",
              "access_log /var/log/site/log;": "/var/log/site", "limit_conn few 1;": "the undefined zone few",
+             'access_log "/var/log/my site/log" combined;': "/var/log/my site",
              "limit_req zone=api burst=5; limit_req_zone $host zone=b:1m rate=1r/s;": "the undefined zone api",
              "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",

@@ -198,8 +198,8 @@ static int ask_rgmanager(uint64_t version, bool wait, Hawser__RgAnswer **ret)
 	q.verb = (char *)"applied";
 	q.version = version;
 	q.under_way = wait;
-	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
-		(ProtobufCMessage **)ret);
+	r = clu_client_once_pb("rgmanager", &q.base, wait ? CLU_CLIENT_FOLLOW_MS : CLU_CLIENT_DEADLINE_MS,
+		&hawser__rg_answer__descriptor, (ProtobufCMessage **)ret);
 	return r == 0 && !*ret ? -EBADMSG : r;
 }
 

@@ -16,14 +16,14 @@
 #define LOOK_MS 300 /* --wait: between two looks */
 #define REST_MS 15000 /* --wait: a service that neither starts nor stops for so long is down */
 
-static Hawser__RgAnswer *ask_status(void)
+static Hawser__RgAnswer *ask_status(uint32_t deadline_ms)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	ProtobufCMessage *m = NULL;
 	int r;
 
 	q.verb = (char *)"status";
-	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m);
+	r = clu_client_once_pb("rgmanager", &q.base, deadline_ms, &hawser__rg_answer__descriptor, &m);
 	if (r < 0)
 		clusvcadm_explain(r);
 	return r < 0 ? NULL : (Hawser__RgAnswer *)m;
@@ -53,7 +53,7 @@ static void remains_free(struct remains *r)
 /* Fills r anew. false: rgmanager has not answered, and the user was told. */
 static bool look(const char *node, struct remains *r)
 {
-	Hawser__RgAnswer *a = ask_status();
+	Hawser__RgAnswer *a = ask_status(CLU_CLIENT_FOLLOW_MS);
 	int code;
 
 	remains_free(r);
@@ -138,7 +138,7 @@ static int await_starts(const Hawser__RgStatus *before, const char *node)
 {
 	for (unsigned rested_ms = 0;; (void)poll(NULL, 0, LOOK_MS)) {
 		struct clu_buf down = CLU_BUF_INIT;
-		Hawser__RgAnswer *a = ask_status();
+		Hawser__RgAnswer *a = ask_status(CLU_CLIENT_FOLLOW_MS);
 		bool all_run;
 
 		if (!a)
@@ -208,7 +208,7 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 
 	if (!on || !opt->wait || opt->dry)
 		return change_drain(node, on, opt);
-	before = ask_status();
+	before = ask_status(CLU_CLIENT_DEADLINE_MS);
 	if (!before)
 		return 1;
 	r = change_drain(node, on, opt);

@@ -17,7 +17,9 @@ static int call(struct clu_client *c, const Hawser__RgRequest *q, Hawser__RgAnsw
 	if (len > sizeof(bytes))
 		return -EMSGSIZE;
 	hawser__rg_request__pack(q, bytes);
-	r = clu_client_call(c, bytes, len, CLU_CLIENT_DEADLINE_MS, &b);
+	r = clu_client_call(c, bytes, len, CLU_CLIENT_FOLLOW_MS, &b);
+	if (r == -ETIMEDOUT)
+		fprintf(stderr, "\nclusvcadm: the operation may still take place; look at clustat before you repeat it\n");
 	if (r == 0) {
 		*ret = hawser__rg_answer__unpack(NULL, b.len, (const uint8_t *)b.data);
 		r = *ret ? 0 : -EBADMSG;

@@ -8,7 +8,7 @@
 
 /*
  * Sends the request and asks for its end until there is one. Each call is
- * bounded, so a daemon that stops answering is noticed within two seconds,
+ * bounded, so a daemon that stops answering is noticed,
  * however long the operation itself may take. looks: give up after so many
  * questions for the end, a second each; the last answer is not `done` then.
  * The write of a state file is always waited for.

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "clu_args.h"
@@ -100,7 +101,8 @@ static int wait_for(struct clu_client *c, bool (*done)(const Hawser__FencedNews 
 		struct clu_buf b = CLU_BUF_INIT;
 		Hawser__FencedNews *news;
 		bool ok;
-		int r = fenced_ask_on(c, "info", NULL, 0, CLU_CLIENT_DEADLINE_MS, &news, errs);
+		const uint32_t patience = MIN(MAX(left_ms(deadline), CLU_CLIENT_DEADLINE_MS), CLU_CLIENT_FOLLOW_MS);
+		int r = fenced_ask_on(c, "info", NULL, 0, patience, &news, errs);
 
 		if (r < 0)
 			return r;

@@ -14,6 +14,8 @@
 #include "clu_buf.h"
 
 #define CLU_CLIENT_DEADLINE_MS 2000
+/* While a tool follows a change to its end. The change goes on without the tool, and may itself load the node. */
+#define CLU_CLIENT_FOLLOW_MS 15000
 
 struct clu_client;
 

@@ -180,6 +180,22 @@ def test_daemon_that_hangs_does_not_hang_the_tools(cluster):
     cluster.wait_members()
 
 
+def test_tool_follows_an_operation_through_a_stall_of_the_daemon(cluster):
+    n1, n2, _ = cluster.lab.nodes
+    script = "/etc/cluster/witness-w"
+    stall = "case $1 in start | stop) pkill -STOP -x rgmanager; sleep 4; pkill -CONT -x rgmanager ;; esac"
+    n1.run("clusvcadm", "-r", "w", "-m", "n1", timeout=30)
+    cluster.wait_service(W, owner="n1")
+    original = n2.read(script)
+    n2.write(script, original.replace("\n", "\n%s\n" % stall, 1), 0o755)
+    try:
+        assert adm(n2, "-r", "w", "-m", "n2").endswith("service:w is now running on n2\n")
+        assert "No service runs there any more" in adm(n2, "--drain", "n2", "--wait")
+    finally:
+        n2.write(script, original, 0o755)
+        wait_for(lambda: n2.run("clusvcadm", "--undrain", "n2").code == 0, "the end of the drain")
+
+
 def test_orderly_end_hands_services_over(cluster):
     node = cluster.lab.node(cluster.wait_service(W).owner)
     node.kill("rgmanager", signal.SIGTERM)

@@ -44,11 +44,11 @@ CONF = """<cluster name="shop" config_version="1"><cman expected_votes="3"/>
 """
 # The test pulls the plug itself.
 AGENT = "#!/bin/sh\ngrep -Eq '^(action|option)=(status|monitor|metadata)' || echo off >>%s/fencings\n"
-# An emulated node may miss the deadline of a tool. A request goes on then, and the test waits for its effect.
+# An emulated node may miss the deadline of a tool's first contact.
 SHELL = """cd /run; top=%s
 again() { for _ in 1 2 3 4 5; do "$@" && return; sleep 2; done; return 1; }
 clusvcadm() {
-    until nice -n -20 clusvcadm "$@" >said 2>&1 || grep 'no answer within the deadline' said; do
+    until nice -n -20 clusvcadm "$@" >said 2>&1; do
         grep 'Could not connect' said || { cat said; return 1; }
     done
 }

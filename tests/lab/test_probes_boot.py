@@ -157,9 +157,14 @@ def test_a_node_that_left_the_domain_does_not_boot_with_the_unit(cluster):
     assert is_active(n2, "shop")
 
 
+def run_prerm(node, *arguments):
+    script = read_file(lab_cluster.TOP + "/debian/hawser.prerm")
+    node.write("/var/prerm", script.replace(" /lib/", " /usr/lib/").replace("/usr/", STAGE + "/"))
+    return node.run("sh", "/var/prerm", *arguments)
+
+
 def remove_package(node):
-    node.write("/var/prerm", read_file(lab_cluster.TOP + "/debian/hawser.prerm").replace("/usr/", STAGE + "/"))
-    return node.run("sh", "/var/prerm", "remove")
+    return run_prerm(node, "remove")
 
 
 @pytest.fixture(name="standby")
@@ -191,6 +196,18 @@ def test_a_machine_that_has_left_mounts_no_disk(cluster, standby, kind):
     sh(standby, remove_package(standby).err.rpartition("hawser: ")[2])
     sh(standby, "systemctl start backup")
     assert is_mounted(standby, "/var/my-data") and remove_package(standby).code == 0
+
+
+def test_a_downgrade_keeps_the_guard_of_the_disks(cluster, standby):
+    generator = "/etc/systemd/system-generators/hawser-generator"
+    sh(standby, "systemctl stop hawser.target")
+    for node, version in (cluster.lab.nodes[0], "1.0.0"), (standby, "1.1.1"):
+        sh(node, "rm " + generator)
+        assert run_prerm(node, "upgrade", version).code == 0 and node.run("test", "-e", generator).code
+    done = run_prerm(standby, "upgrade", "1.0.0")
+    assert done.code == 0 and generator in done.err, done
+    reboot(standby)
+    assert is_active(standby, "own") and not is_mounted(standby, "/var/my-data")
 
 
 @pytest.mark.parametrize("change", ["ccs_tool delservice s", FORBID_N2], ids=["removed", "forbidden"])

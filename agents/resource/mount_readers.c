@@ -190,6 +190,17 @@ static void note_words(struct scan *s, const char *text, bool reads_files)
 	}
 }
 
+/* In files like smb.conf, a path with blanks needs no quotes. */
+static void note_rest_of_line(struct scan *s, const char *value, const char *rest)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s %s", value, rest);
+	for (size_t len = strlen(path); len && strchr(" \t\r", path[len - 1]);)
+		path[--len] = '\0';
+	note_path(s, path, false);
+}
+
 static void any_statement(void *scan, const char *word, const char *value, const char *rest)
 {
 	struct scan *s = scan;
@@ -197,6 +208,7 @@ static void any_statement(void *scan, const char *word, const char *value, const
 	if (*word == ';')
 		return;
 	note_path(s, value, false);
+	note_rest_of_line(s, value, rest);
 	note_words(s, word, false);
 	note_words(s, value, false);
 	note_words(s, rest, false);

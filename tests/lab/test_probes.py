@@ -575,9 +575,9 @@ def test_files_that_a_service_only_reads_are_neither_covered_nor_taken_away(clus
         node.write("/etc/site.yaml", "pages: '/var/www/html'\n")
         node.write("/var/reader", "#!/bin/sh\nexec start-stop-daemon --$1 $([ $1 != start ] || echo -bm) "
                    "-op /run/reader.pid -a /usr/bin/env -- PAGES=/var/www/html sleep 1000\n", 0o755)
-        node.write("/etc/samba/smb.conf", "[pages]\npath = /var/www/html\n")
+        node.write("/etc/samba/smb.conf", "[pages]\npath = /var/www/Team Docs\n")
         sh(node, "cd /var; mkdir -p log/nginx lib/nginx log/apache2 log/samba lib/samba/private cache/samba www/html "
-           "/run/samba; systemctl daemon-reload")
+           "'www/Team Docs' /run/samba; systemctl daemon-reload")
     assert put(n1, IP + reader).code == 0
     cluster.wait_service("service:s", owner="n1")
     n2.write("/var/d.xml", '<service name="d">%s</service>' % disk)

@@ -91,6 +91,8 @@ static void note_zones(struct scan *s, const char *word, const char *value, cons
 
 	if (!strcmp(word, "limit_req") && !strcmp(value, "zone"))
 		name = rest;
+	else if (!strcmp(word, "limit_req") && strstr(rest, "zone="))
+		name = strstr(rest, "zone=") + strlen("zone=");
 	else if (!strcmp(word, "limit_conn"))
 		name = value;
 	if (strcspn(name, SERVER_CONF_BLANKS))
@@ -99,12 +101,20 @@ static void note_zones(struct scan *s, const char *word, const char *value, cons
 		clu_buf_printf(&s->zones_defined, "%s %s\n", value, rest);
 }
 
+static bool defines_zone(const char *statements, const char *name)
+{
+	for (const char *p = statements; (p = strstr(p, name)); p++)
+		if (p == statements || strchr(SERVER_CONF_BLANKS "\n", p[-1]))
+			return true;
+	return false;
+}
+
 static void check_zones(struct scan *s)
 {
 	char *list = s->conf.incomplete || s->zones_defined.error ? NULL : s->zones_used.data;
 
 	for (const char *name; list && *(name = strsep(&list, " "));)
-		if (!strstr(clu_buf_text(&s->zones_defined), name))
+		if (!defines_zone(clu_buf_text(&s->zones_defined), name))
 			snprintf(s->missing, sizeof(s->missing), "the undefined zone %.*s", (int)strlen(name) - 1, name);
 	clu_buf_free(&s->zones_used);
 	clu_buf_free(&s->zones_defined);

@@ -52,16 +52,22 @@ bool unit_restore_pid_file(void)
 	return !*line || unit_write(path, line);
 }
 
+/* The order of the units is not enough: a new start joins this step if it still runs for an interrupted one. */
 bool unit_have_all_started(void)
 {
-	for (const char *const *unit = WORDS("ccsd.service", "cman.service", "qdiskd.service", "fenced.service", "dlmd.service",
-		     "rgmanager.service");
-		*unit; unit++)
-		if (unit_state_is(*unit, "failed")) {
-			printf("%s did not start: see systemctl status %s\n", *unit, *unit);
-			return false;
-		}
-	return true;
+	const char *const *units =
+		WORDS("ccsd.service", "cman.service", "qdiskd.service", "fenced.service", "dlmd.service", "rgmanager.service");
+	const char *const *failed;
+
+	do {
+		while (unit_has_job(units, "start", NULL))
+			unit_sleep(1000);
+		for (failed = units; *failed && !unit_state_is(*failed, "failed");)
+			failed++;
+	} while (unit_has_job(units, "start", NULL));
+	if (*failed)
+		printf("%s did not start: see systemctl status %s\n", *failed, *failed);
+	return !*failed;
 }
 
 bool unit_reload_cmand(void)

@@ -221,6 +221,21 @@ def test_a_stop_interrupts_a_start_that_waits_for_the_link(nodes):
 
 
 @RELEASE
+def test_a_start_that_joins_the_job_of_an_earlier_one_waits_for_the_daemons(nodes):
+    node = nodes[0]
+    sh(node, "systemctl stop hawser.target")
+    node.cut()
+    sh(node, "systemctl --no-block start hawser.target")
+    wait_for(lambda: node.pids_of("cman_tool"), "the join")
+    sh(node, "systemctl --no-block --job-mode=ignore-dependencies start hawser-start.service")
+    wait_for(lambda: states(node, "hawser-start hawser.target") != {"inactive"}, "the early job")
+    node.mend()
+    settle(node)
+    since = "systemctl show --value -p ActiveEnterTimestampMonotonic "
+    assert int(sh(node, since + "hawser.target")) > int(sh(node, since + "rgmanager"))
+
+
+@RELEASE
 def test_lvmlockd_follows_a_node_that_uses_the_kernel(nodes):
     n1, n2 = nodes
     for node in nodes:

@@ -96,7 +96,8 @@ def test_no_former_owner_is_fenced_after_an_outage_of_the_switch(cluster):
 
 
 def test_an_owner_whose_stop_outlasts_the_outage_is_not_fenced(cluster):
-    lab, owner = cluster.lab, cluster.lab.nodes[1]
+    # corosync may merge the nodes in two steps. Only the node with the highest id loses each of them.
+    lab, owner = cluster.lab, cluster.lab.nodes[-1]
     owner.run("clusvcadm", "-r", "w", "-m", owner.name, timeout=60)
     cluster.wait_service("service:w", owner=owner.name)
     owner.run("sed", "-i", '1a while [ "$1" = stop ] && [ -e /run/slow ]; do sleep 0.1; done', "/etc/cluster/witness-w",
@@ -106,8 +107,11 @@ def test_an_owner_whose_stop_outlasts_the_outage_is_not_fenced(cluster):
     lab.partition(*([node] for node in lab.nodes))
     wait_for(lambda: all(cluster.fence_ls(n).get("victim count") == "2" for n in lab.nodes), "the split")
     lab.heal()
-    wait_for(lambda: "stops its services" in cluster.said(lab.nodes[0], "fence_tool", "ls"), "the wait for the stop")
-    owner.run("rm", "/run/slow", check=True)
+    try:
+        wait_for(lambda: "stops its services" in cluster.said(lab.nodes[0], "fence_tool", "ls"),
+                 "the wait for the stop")
+    finally:
+        owner.run("rm", "/run/slow", check=True)
     cluster.wait_members()
     cluster.wait_service("service:w")
     assert [node.boots() for node in lab.nodes] == boots

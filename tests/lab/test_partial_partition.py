@@ -22,5 +22,7 @@ def test_one_of_the_two_is_cut_off():
         wait_for(lambda: any(n.run("ls", "/run/witness-a").code == 0 for n in (other, n3)),
                  "the service on one of the others", timeout=120)
         # Corosync may also finish a membership by itself. Else the one that was left out ended it, and said why.
-        left = "was shut down by sysadmin" in out.log("corosync.log")
-        assert left == ("it does not hear %s, which others hear" % other.name in out.log("cmand.log"))
+        # The node may lose its power between cmand's line and that of corosync.
+        if "was shut down by sysadmin" in out.log("corosync.log"):
+            assert "it does not hear %s, which others hear" % other.name in out.log("cmand.log")
+        assert "leaving -> staying" not in out.log("cmand.log")

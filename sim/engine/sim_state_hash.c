@@ -37,8 +37,9 @@ static uint64_t mix(uint64_t h, uint64_t v)
 	return h ^ h >> 32;
 }
 
-static uint64_t mix_bytes(uint64_t h, const uint8_t *p, size_t len)
+uint64_t sim_hash_bytes(uint64_t h, const void *data, size_t len)
 {
+	const uint8_t *p = data;
 	uint64_t v;
 
 	h = mix(h, len);
@@ -89,7 +90,7 @@ static uint64_t hash_message(uint64_t h, const uint8_t *p, const uint8_t *end, c
 			while (part && part->in && part->in != field)
 				part++;
 			h = part && part->in ? hash_message(mix(h, value != 0), bytes, p, NULL, part) :
-				mix_bytes(h, bytes, (size_t)value);
+				sim_hash_bytes(h, bytes, (size_t)value);
 			break;
 		default:
 			abort();	/* these states have no other fields than numbers and bytes */
@@ -102,5 +103,5 @@ uint64_t sim_state_hash(enum sim_daemon_kind k, const void *data, size_t len)
 {
 	const uint8_t *p = data;
 
-	return own[k] ? hash_message(1, p, p + len, own[k], NULL) : mix_bytes(1, p, len);
+	return own[k] ? hash_message(1, p, p + len, own[k], NULL) : sim_hash_bytes(1, p, len);
 }

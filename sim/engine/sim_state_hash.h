@@ -10,5 +10,6 @@
  * world. Times of day, which are each member's own and for people only, do not count.
  */
 uint64_t sim_state_hash(enum sim_daemon_kind daemon, const void *data, size_t len);
+uint64_t sim_hash_bytes(uint64_t h, const void *data, size_t len); /* continues the hash H */
 
 #endif

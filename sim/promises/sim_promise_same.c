@@ -125,6 +125,21 @@ static void sane(struct sim_world *w, unsigned node, enum sim_daemon_kind k, con
 	*looked_at = hash;
 }
 
+/* Two snapshots that lack the same field are equal. The dump of fenced shows its replicated state without a snapshot. */
+static uint64_t hash_with_dump(const struct sim_world *w, const struct sim_daemon *d, uint64_t hash)
+{
+	struct clu_buf b = CLU_BUF_INIT;
+	const char *local;
+
+	w->type[SIM_FENCED]->ops->dump(d->core, &b);
+	local = strstr(clu_buf_text(&b), "\nlocal ");
+	if (!local)
+		abort();
+	hash = sim_hash_bytes(hash, b.data, (size_t)(local - b.data));
+	clu_buf_free(&b);
+	return hash;
+}
+
 /*
  * same: members that have seen the same prefix of the order hold the same state.
  *
@@ -151,6 +166,8 @@ void sim_promise_same_state(struct sim_world *w, unsigned node, enum sim_daemon_
 	here.hash = sim_state_hash(k, b.data, b.len);
 	sane(w, node, k, &b, here.hash);
 	clu_buf_free(&b);
+	if (k == SIM_FENCED)
+		here.hash = hash_with_dump(w, d, here.hash);
 	p = &r->prefix[(here.ring * 31 + here.cursor / look_every[k] * SIM_NDAEMONS + k) & (PREFIXES - 1)];
 	if (p->ring != here.ring || p->cursor != here.cursor || p->daemon != k) {
 		*p = here;

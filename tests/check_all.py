@@ -412,7 +412,7 @@ def pytest_child(name, paths, pattern, timeout, log=None):
     if os.path.exists(report):
         os.unlink(report)
     argv = ["/usr/bin/python3", "-B", "-m", "pytest", "-q", "-p", "no:cacheprovider", "--tb=short",
-            "--junitxml=" + report] + (["-k", pattern] if pattern else []) + paths
+            "--junitxml=" + report] + (["-k", pattern.replace("|", " or ")] if pattern else []) + paths
     return Child(argv, log, timeout, env={"HAWSER_STAGE": BUILD + "/stage", "HAWSER_BUILD": BUILD,
                                           "HAWSER_LAB_LOGS": BUILD + "/lab-logs", "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
 
@@ -596,8 +596,8 @@ def main():
                       "--release runs them: %(choices)s")
     tier.add_argument("--no-lab", action="store_true", help="leave out the lab and the virtual machines (they need "
                       "root and most of the time), and run all other tests under the sanitizers too")
-    parser.add_argument("--only", metavar="PATTERN", help="only tests whose name matches; the sanitizer build and "
-                        "the lab run only if something in them does")
+    parser.add_argument("--only", metavar="PATTERN", help="only tests whose name has this part, or one of 'a|b'; the "
+                        "sanitizer build and the lab run only if something in them matches")
     parser.add_argument("--lanes", type=int, default=os.cpu_count() + 2, metavar="N", help="so many files of the lab "
                         "side by side (default %(default)d: two more than there are processors)")
     parser.add_argument("--resume", action="store_true", help="leave out the parts that have passed in an earlier run "

@@ -7,6 +7,7 @@ import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
+import check_all  # noqa: E402
 from check_all import RELEASE_TIER, Selection, Tally, count_log, short, tracked  # noqa: E402
 from check_journal import Journal, digest  # noqa: E402
 from check_systems import SYSTEMS, belongs  # noqa: E402
@@ -82,6 +83,16 @@ def test_every_check_runs_each_test_once_and_the_unit_tests_under_the_sanitizers
     chosen = selection()
     assert chosen.asan == ["test_recv_core", "test_rg_core"]
     assert (chosen.unit, chosen.simulations, chosen.bench) == (["tests/cli/test_gnbd.sh"], ["tests/sim/explore.sh"], [])
+
+
+def test_only_takes_alternatives_in_every_tier(tmp_path, monkeypatch):
+    assert selection(only="recv|gnbd").unit == ["test_recv_core", "tests/cli/test_gnbd.sh"]
+    path = tmp_path / "test_three.py"
+    path.write_text("def test_recv(): pass\ndef test_gnbd(): pass\ndef test_other(): assert False\n")
+    monkeypatch.setattr(check_all, "BUILD", str(tmp_path))
+    tally = Tally()
+    check_all.machines(tally, "recv|gnbd", str(path))
+    assert counts(tally) == (2, 0, 0)
 
 
 def test_a_system_runs_in_all_tiers():

@@ -70,6 +70,8 @@ bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perh
 /* rg_share.c */
 bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
+/* For a dry run: in its state `c`, does a service on the owner of `s` have a mount in the way of one of `s`? */
+bool rg_mounts_would_fail(const struct rg *rg, const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
 
 /* rg_slots.c */

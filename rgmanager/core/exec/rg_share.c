@@ -86,6 +86,11 @@ unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 	return n;
 }
 
+static bool takes_mountpoint(const struct rg_inst *o, const struct rg_inst *i)
+{
+	return o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i);
+}
+
 const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs && i->mountpoint; k++) {
@@ -95,11 +100,52 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 		if (s == own || !(s->local->active || unchecked))
 			continue;
 		for (struct rg_inst *o = s->local->tree; o; o = rg_inst_walk(s->local->tree, o))
-			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) &&
-				(unchecked || holds(s, o)))
+			if (takes_mountpoint(o, i) && (unchecked || holds(s, o)))
 				return s;
 	}
 	return NULL;
+}
+
+static bool is_mounted_below(const struct rg_inst *o, const struct rg_inst *i)
+{
+	const size_t len = strlen(i->mountpoint);
+
+	return o->mountpoint && !strncmp(o->mountpoint, i->mountpoint, len) && o->mountpoint[len] == '/' && o->mountpoint[len + 1];
+}
+
+/* A mount that is there already hides nothing new. Otherwise protect_mountpoint() or the agent refuses it. */
+static bool mount_would_fail(const struct rg *rg, const struct rg_cluster *c, uint32_t nodeid, const struct rg_inst *i,
+	struct clu_buf *why)
+{
+	const struct rg_svc *other = NULL;
+	const char *folder = NULL;
+
+	for (unsigned k = 0; k < c->n_svcs; k++) {
+		const struct rg_svc *s = c->svcs[k];
+
+		s = s->state == RG_STARTED && s->owner == nodeid ? rg_svc_find_at(&rg->cluster, s->name, k) : NULL;
+		for (struct rg_inst *o = s ? s->local->tree : NULL; o; o = rg_inst_walk(s->local->tree, o)) {
+			if (o->mountpoint && same_resource(o, i))
+				return false;
+			if (takes_mountpoint(o, i) || is_mounted_below(o, i)) {
+				other = s;
+				folder = o->mountpoint;
+			}
+		}
+	}
+	if (other)
+		clu_buf_printf(why, "%s: %s has another file system on %s there", i->key, other->name, folder);
+	return other;
+}
+
+bool rg_mounts_would_fail(const struct rg *rg, const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_svc *real = rg_svc_find(&rg->cluster, s->name);
+
+	for (struct rg_inst *i = real ? real->local->tree : NULL; i; i = rg_inst_walk(real->local->tree, i))
+		if (i->mountpoint && mount_would_fail(rg, c, s->owner, i, why))
+			return true;
+	return false;
 }
 
 static bool has_same(struct rg_inst *tree, const struct rg_inst *i)

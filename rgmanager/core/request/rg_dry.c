@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * clusvcadm --dry-run: what a command would do. It is applied to a copy of the state that all members share, by the same
- * code that carries it out, and every program that it would run is taken to end well. The record of the copy is the answer.
+ * code that carries it out, and every program that it would run is taken to end well, unless another service's mount is in
+ * its way. The record of the copy is the answer.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -98,6 +99,7 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 
 	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
 		struct rg_svc *s = c->cluster.svcs[i];
+		struct clu_buf fault = CLU_BUF_INIT;
 		const struct rg_obstacle *own = rg_obstacle_at(s, s->owner, RG_ACTIVE_THERE);
 		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
 
@@ -105,6 +107,10 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 		if (m.code == RG_NOUTCOMES || !rg_is_member(&c->cluster, s->owner))
 			continue;
 		m.txn = s->txn;
+		if (m.code == RG_O_STARTED && rg_mounts_would_fail(rg, &c->cluster, s, &fault)) {
+			m.code = RG_O_START_FAILED;
+			m.why = (char *)clu_buf_text(&fault);
+		}
 		if (m.code == RG_O_RUN_REFUSED)
 			m.why = (char *)"only services of one resource with a migrate action can migrate";
 		if (m.code == RG_O_STOPPED && own && !own->outlasts_stop)
@@ -118,6 +124,7 @@ bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
 		if (m.code == RG_O_STOPPED)
 			rg_claims_release(&c->cluster.claims, s->name, s->owner);
 		rg_apply(c, s->owner, &m);
+		clu_buf_free(&fault);
 		any = true;
 	}
 	return any;

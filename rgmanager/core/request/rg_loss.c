@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Where would the services go if a node failed now? A copy of the state gets the view, the quorum and the fencing that the
- * real one would get. Every start succeeds, except on a node whose preflight check has found a fault for that service.
+ * real one would get. Every start succeeds, except on a node whose preflight check has found a fault for that service,
+ * or where another service's mount is in the way.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -44,17 +45,23 @@ static void fail_starts(const struct rg *rg, struct rg *c, struct clu_buf *whys)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg_svc_find_at(&c->cluster, rg->cluster.svcs[i]->name, i);
-		const char *fault = s && s->state == RG_STARTING ? start_fault(rg, rg->cluster.svcs[i], s->owner) : NULL;
 		Hawser__RgMessage m = rg_message(RG_M_RESULT, s);
+		struct clu_buf mount = CLU_BUF_INIT;
+		const char *fault;
 
-		if (!fault)
+		if (!s || s->state != RG_STARTING)
 			continue;
+		fault = start_fault(rg, rg->cluster.svcs[i], s->owner);
+		if (!fault && !rg_mounts_would_fail(rg, &c->cluster, s, &mount))
+			continue;
+		fault = fault ?: clu_buf_text(&mount);
 		if (!whys[i].len)
 			clu_buf_printf(&whys[i], "its start would fail on %s: %s", rg_node_name(rg, s->owner), fault);
 		m.code = RG_O_START_FAILED;
 		m.txn = s->txn;
 		m.why = (char *)fault;
 		rg_apply(c, s->owner, &m);
+		clu_buf_free(&mount);
 	}
 }
 

@@ -214,6 +214,44 @@ static void the_end_of_maintenance_mode_is_predicted(void **state)
 	w_free(w);
 }
 
+#define PAIR \
+	HEAD("1") "<failoverdomains><failoverdomain name='p' restricted='1'><failoverdomainnode name='n1'/>" \
+		  "<failoverdomainnode name='n2'/></failoverdomain></failoverdomains>"
+#define MOUNT_ON(name, folder) \
+	"<service name='" name "' domain='p'><fs name='" name "' mountpoint='" folder "' device='/dev/" name "'/></service>"
+
+static void another_services_mount_is_foreseen(void **state)
+{
+	static const struct {
+		const char *conf;
+		bool moves[2]; /* a from n1, and b from n2 */
+	} rows[] = {
+		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv") TAIL, { false, false } },
+		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv/b") TAIL, { false, true } },
+		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv2") TAIL, { true, true } },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct world *w = w_new(rows[i].conf);
+
+		w_boot_all(w, 3);
+		for (unsigned from = 1; from <= 2; from++) {
+			const char *svc = from == 1 ? "service:a" : "service:b";
+			const Hawser__RgFate *fate = w_request(w, "loss", from, false)->fates[0];
+			const bool moves = rows[i].moves[from - 1];
+
+			w_expect(w, svc, RG_STARTED, from);
+			assert_int_equal(fate->to, moves ? 3 - from : 0);
+			assert_false(fate->expected);
+			assert_true(moves || strstr(fate->why, "has another file system on /srv"));
+			assert_int_equal(dry(w, 1, "relocate", svc, 3 - from)->code, moves ? RG_ESUCCESS : RG_ERELO);
+		}
+		assert_int_equal(w_result(w, w_op(w, 1, "disable", "service:b", 0)), RG_ESUCCESS);
+		assert_int_equal(w_request(w, "loss", 1, false)->fates[0]->to, 2);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -227,6 +265,7 @@ int main(void)
 		cmocka_unit_test(locks_move_nothing_and_unlocking_starts_what_waits),
 		cmocka_unit_test(only_what_can_migrate_migrates),
 		cmocka_unit_test(the_end_of_maintenance_mode_is_predicted),
+		cmocka_unit_test(another_services_mount_is_foreseen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -110,7 +110,8 @@ static bool is_mounted_below(const struct rg_inst *o, const struct rg_inst *i)
 {
 	const size_t len = strlen(i->mountpoint);
 
-	return o->mountpoint && !strncmp(o->mountpoint, i->mountpoint, len) && o->mountpoint[len] == '/' && o->mountpoint[len + 1];
+	return o->mountpoint && !strncmp(o->mountpoint, i->mountpoint, len) && o->mountpoint[len] == '/' &&
+	       o->mountpoint[len + 1];
 }
 
 /* A mount that is there already hides nothing new. Otherwise protect_mountpoint() or the agent refuses it. */

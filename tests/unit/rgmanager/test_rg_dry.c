@@ -214,9 +214,10 @@ static void the_end_of_maintenance_mode_is_predicted(void **state)
 	w_free(w);
 }
 
-#define PAIR \
-	HEAD("1") "<failoverdomains><failoverdomain name='p' restricted='1'><failoverdomainnode name='n1'/>" \
-		  "<failoverdomainnode name='n2'/></failoverdomain></failoverdomains>"
+#define PAIR                                                                                       \
+	HEAD("1")                                                                                  \
+	"<failoverdomains><failoverdomain name='p' restricted='1'><failoverdomainnode name='n1'/>" \
+	"<failoverdomainnode name='n2'/></failoverdomain></failoverdomains>"
 #define MOUNT_ON(name, folder) \
 	"<service name='" name "' domain='p'><fs name='" name "' mountpoint='" folder "' device='/dev/" name "'/></service>"
 

@@ -329,7 +329,7 @@ bool clu_res_forbids_instances(const struct clu_res *r)
 
 /* ---- what it stands on ---- */
 
-static bool is_within(const char *path, const char *folder)
+bool clu_res_path_within(const char *path, const char *folder)
 {
 	char inner[PATH_MAX], outer[PATH_MAX];
 	const char *rest;
@@ -361,7 +361,7 @@ bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base)
 	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]) && clu_res_is_storage(base); i++) {
 		const char *path = clu_res_value(r, paths[i]);
 
-		if (path && *path == '/' && (folder ? is_within(path, folder) : is_device_of(path, base)))
+		if (path && *path == '/' && (folder ? clu_res_path_within(path, folder) : is_device_of(path, base)))
 			return true;
 	}
 	return false;
@@ -394,7 +394,7 @@ bool clu_res_keeps_data_on(const struct clu_res *r, const struct clu_res *base, 
 		return true;
 	if (cluster && by_layout) {
 		snprintf(path, sizeof(path), "/var/lib/postgresql/%s", cluster);
-		return is_within(path, folder);
+		return clu_res_path_within(path, folder);
 	}
 	if (file || clu_res_value(r, CLU_RES_PATH) || (options && strstr(options, "-D")))
 		return false;

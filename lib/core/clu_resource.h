@@ -137,6 +137,7 @@ bool clu_res_runs_unpromoted(const struct clu_res *r);
 /* The start of this agent of resource-agents launches a server, and polls for it without end, also after its exit. */
 bool clu_res_start_polls(const char *agent_path);
 
+bool clu_res_path_within(const char *path, const char *folder); /* at or below it, by their text; links are not followed */
 /* Does the document show that r needs base: its device is a volume of base, or one of its paths is on base's mount? */
 bool clu_res_stands_on(const struct clu_res *r, const struct clu_res *base);
 /*

@@ -86,11 +86,6 @@ unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 	return n;
 }
 
-static bool takes_mountpoint(const struct rg_inst *o, const struct rg_inst *i)
-{
-	return o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i);
-}
-
 const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs && i->mountpoint; k++) {
@@ -100,18 +95,11 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 		if (s == own || !(s->local->active || unchecked))
 			continue;
 		for (struct rg_inst *o = s->local->tree; o; o = rg_inst_walk(s->local->tree, o))
-			if (takes_mountpoint(o, i) && (unchecked || holds(s, o)))
+			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) &&
+				(unchecked || holds(s, o)))
 				return s;
 	}
 	return NULL;
-}
-
-static bool is_mounted_below(const struct rg_inst *o, const struct rg_inst *i)
-{
-	const size_t len = strlen(i->mountpoint);
-
-	return o->mountpoint && !strncmp(o->mountpoint, i->mountpoint, len) && o->mountpoint[len] == '/' &&
-	       o->mountpoint[len + 1];
 }
 
 /* A mount that is there already hides nothing new. Otherwise protect_mountpoint() or the agent refuses it. */
@@ -126,12 +114,12 @@ static bool mount_would_fail(const struct rg *rg, const struct rg_cluster *c, ui
 
 		s = s->state == RG_STARTED && s->owner == nodeid ? rg_svc_find_at(&rg->cluster, s->name, k) : NULL;
 		for (struct rg_inst *o = s ? s->local->tree : NULL; o; o = rg_inst_walk(s->local->tree, o)) {
-			if (o->mountpoint && same_resource(o, i))
+			if (!o->mountpoint || !clu_res_path_within(o->mountpoint, i->mountpoint))
+				continue;
+			if (same_source(o, i) && clu_res_path_within(i->mountpoint, o->mountpoint))
 				return false;
-			if (takes_mountpoint(o, i) || is_mounted_below(o, i)) {
-				other = s;
-				folder = o->mountpoint;
-			}
+			other = s;
+			folder = o->mountpoint;
 		}
 	}
 	if (other)

@@ -228,6 +228,7 @@ static void another_services_mount_is_foreseen(void **state)
 		bool moves[2]; /* a from n1, and b from n2 */
 	} rows[] = {
 		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv") TAIL, { false, false } },
+		{ PAIR MOUNT_ON("a", "/srv/") MOUNT_ON("b", "/srv") TAIL, { false, false } },
 		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv/b") TAIL, { false, true } },
 		{ PAIR MOUNT_ON("a", "/srv") MOUNT_ON("b", "/srv2") TAIL, { true, true } },
 	};

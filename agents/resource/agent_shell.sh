@@ -270,3 +270,18 @@ replica_actions()
 {
 	printf '\n    <action name="%s" timeout="%s"/>' promote "$1" demote "$2" position 10 follow 60 sync 10
 }
+
+# Sets $device from the parameter "device". A label that no disk has now stays as it is.
+resolve_device()
+{
+	device=$OCF_RESKEY_device
+	case $device in
+	--uuid?*) device=UUID=${device#--uuid?} ;;
+	--label?*) device=LABEL=${device#--label?} ;;
+	-U*) device=${device#-U} && device=UUID=${device# } ;;
+	-L*) device=${device#-L} && device=LABEL=${device# } ;;
+	esac
+	case $device in
+	UUID=* | LABEL=* | PARTUUID=* | PARTLABEL=*) found=$(findfs "$device" 2>/dev/null) && device=$found ;;
+	esac
+}

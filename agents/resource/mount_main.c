@@ -5,6 +5,10 @@
  *
  *   find     0: SOURCE is mounted on DIR (prints the type); 7: it is not
  *   vacant   0: SOURCE may be mounted on DIR; 1: another mount, or a server that works in DIR, is in the way
+ *   mountable
+ *            as vacant, for the agent "Filesystem": SOURCE may be mounted already, there or elsewhere. RECORD gets
+ *            another disk on DIR
+ *   foreign  0: that disk is the only mount on DIR; else 1, without a reason
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
  *   isolate  keeps unmounts inside those from propagating to places outside DIR
@@ -230,18 +234,53 @@ static int hides_no_server(const struct resource *r)
 	return 0;
 }
 
+static int refuse_occupied(const struct resource *r, const struct mount_entry *top)
+{
+	return refuse("%s (%s) is mounted on %s in place of %s: unmount it", top->source, top->type, r->dir, r->source);
+}
+
 static int vacant(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
 
 	if (top)
-		return refuse("%s (%s) is mounted on %s in place of %s: unmount it", top->source, top->type, r->dir, r->source);
+		return refuse_occupied(r, top);
 	for (size_t i = 0; i < r->table.n; i++)
 		if (mount_path_below(r->table.entries[i].dir, r->dir))
 			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
 	if (!device_is_shared() && not_mounted(r))
 		return 1;
 	return hides_no_server(r);
+}
+
+/* The mount of a folder or an image shows the device that it lies on. */
+static bool is_other_disk(const struct resource *r, const struct mount_entry *e)
+{
+	return S_ISBLK(r->st.st_mode) ? mount_is_other_disk(e, r->st.st_rdev) : !r->st.st_mode && mount_is_other_disk(e, 0);
+}
+
+/* "Filesystem" takes any mount on its folder for its own, so the service would write to that disk. It sees those below. */
+static int mountable(const struct resource *r)
+{
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+
+	unlink(r->record);
+	if (!top)
+		return hides_no_server(r);
+	if (!is_other_disk(r, top))
+		return 0;
+	/* The start must fail even if /run is full. */
+	(void)write_record(r, top);
+	return refuse_occupied(r, top);
+}
+
+/* The name of a device may pass to another while it is mounted. So only a mount that was there before the start is foreign. */
+static int foreign(const struct resource *r)
+{
+	for (const struct mount_entry *e = r->table.entries; e < r->table.entries + r->table.n; e++)
+		if (!strcmp(e->dir, r->dir) && !(is_recorded(r->record, e) && is_other_disk(r, e)))
+			return 1;
+	return !mount_table_top(&r->table, r->dir);
 }
 
 static int record(const struct resource *r)
@@ -528,8 +567,10 @@ static int run(const char *verb, const struct resource *r)
 		return find(r);
 	if (!strcmp(verb, "vacant"))
 		return vacant(r);
-	if (!strcmp(verb, "unwritten"))
-		return mount_table_top(&r->table, r->dir) ? 0 : hides_no_server(r);
+	if (!strcmp(verb, "mountable"))
+		return mountable(r);
+	if (!strcmp(verb, "foreign"))
+		return foreign(r);
 	if (!strcmp(verb, "record"))
 		return record(r);
 	if (!strcmp(verb, "inside"))
@@ -569,8 +610,8 @@ int main(int argc, char **argv)
 	if (argc == 4 && !strcmp(argv[1], "option"))
 		return check_option(argv[2], argv[3]);
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
-		fputs("usage: hawser-mounts find|vacant|unwritten|record|inside|isolate|users|term|kill|copies-term|copies-kill|unused "
-		      "SOURCE DIR RECORD\n",
+		fputs("usage: hawser-mounts find|vacant|mountable|foreign|record|inside|isolate|users|term|kill|copies-term|"
+		      "copies-kill|unused SOURCE DIR RECORD\n",
 			stderr);
 		return 2;
 	}

@@ -245,6 +245,58 @@ enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLI
 	return answer;
 }
 
+/* The source may be a folder or an image, whose mount shows the device that it lies on. */
+static bool is_other_source(const struct mount_entry *e, const char *source)
+{
+	char path[PATH_MAX];
+	dev_t number = device_number(source);
+
+	if (!number && *source == '/' && source[1] != '/' && preflight_file(source, path) != CLU_A_MISSING)
+		return false;
+	return mount_is_other_disk(e, number);
+}
+
+static bool is_on_disk_of_service(const struct mount_entry *inner, const char *folder)
+{
+	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++)
+		if ((e == inner || mount_path_below(inner->dir, e->dir)) && mount_path_below(e->dir, folder) &&
+			preflight_is_mountpoint(e->dir))
+			return true;
+	return false;
+}
+
+static const struct mount_entry *foreign_mount_below(const char *folder)
+{
+	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++)
+		if (mount_path_below(e->dir, folder) && !is_on_disk_of_service(e, folder))
+			return e;
+	return NULL;
+}
+
+/* The mounts of other services come and go with them, so the dry runs judge those. */
+enum clu_answer preflight_unoccupied_folder(const char *name, const char *source, char detail[CLU_PREFLIGHT_DETAIL_MAX])
+{
+	char path[PATH_MAX], real[PATH_MAX];
+	const struct mount_entry *e;
+
+	if (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0)
+		return CLU_A_UNKNOWN;
+	snprintf(path, sizeof(path), "%s", name);
+	mount_path_tidy(path);
+	e = mount_table_top(&mounts, path);
+	if (!e && !realpath(path, real))
+		return CLU_A_PRESENT;
+	e = e ?: mount_table_top(&mounts, real);
+	if (e && (preflight_is_shared_mountpoint(name) || !is_other_source(e, source)))
+		return CLU_A_PRESENT;
+	e = e ?: foreign_mount_below(real);
+	if (!e)
+		return CLU_A_PRESENT;
+	if (snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%s", e->dir) >= CLU_PREFLIGHT_DETAIL_MAX || strchr(e->dir, '\n'))
+		*detail = '\0';
+	return CLU_A_OCCUPIED;
+}
+
 /* ---- volumes ---- */
 
 /* "GROUP/VOLUME" from the device mapper's GROUP-VOLUME[-LAYER], in which the dashes of each name are doubled. */

@@ -18,5 +18,6 @@ bool preflight_each_configured_mount(const char *device, preflight_mount_fn *fn,
 enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *misplaced, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_idle_volume(const char *const *arguments, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 enum clu_answer preflight_vacant_folder(const char *name, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
+enum clu_answer preflight_unoccupied_folder(const char *name, const char *source, char detail[CLU_PREFLIGHT_DETAIL_MAX]);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "preflight_listen.h"
 
+#include <arpa/inet.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,25 +44,36 @@ static unsigned long port_of(const char *text)
 	return strchr(" /,", *end) && port <= UINT16_MAX ? port : 0;
 }
 
-static void add(struct preflight_listen *l, unsigned long port, bool everywhere)
+static void add_at(struct preflight_listen *l, unsigned long port, bool everywhere, struct in_addr address)
 {
 	for (unsigned i = 0; i < l->n; i++)
-		if (l->ports[i].number == port && l->ports[i].everywhere == everywhere)
+		if (l->ports[i].number == port && l->ports[i].everywhere == everywhere &&
+			l->ports[i].address.s_addr == address.s_addr)
 			return;
 	if (!port || l->n == PREFLIGHT_MAX_PORTS)
 		return;
 	l->ports[l->n].number = (uint16_t)port;
+	l->ports[l->n].address = address;
 	l->ports[l->n++].everywhere = everywhere;
+}
+
+static void add(struct preflight_listen *l, unsigned long port, bool everywhere)
+{
+	add_at(l, port, everywhere, (struct in_addr){ INADDR_ANY });
 }
 
 /* [ADDRESS:]PORT */
 static void add_place(struct scan *s, const char *place, const char *options)
 {
 	const char *colon = strchr(place, ':');
+	struct in_addr address = { INADDR_ANY };
+	char host[2 * INET_ADDRSTRLEN];
 
 	if (strpbrk(place, "[@") || strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
 		return;
-	add(s->ret, port_of(colon ? colon + 1 : place), !colon || place + strspn(place, "*0.") == colon);
+	snprintf(host, sizeof(host), "%.*s", (int)strcspn(place, ":"), place);
+	(void)inet_pton(AF_INET, host, &address);
+	add_at(s->ret, port_of(colon ? colon + 1 : place), !colon || place + strspn(place, "*0.") == colon, address);
 }
 
 static void web_statement(struct scan *s, const char *word, const char *value, const char *rest)

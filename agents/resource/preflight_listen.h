@@ -3,6 +3,7 @@
 #ifndef PREFLIGHT_LISTEN_H
 #define PREFLIGHT_LISTEN_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -12,6 +13,7 @@ struct preflight_listen {
 	const char *programs; /* the server's names in /proc, each in double quotes */
 	struct {
 		uint16_t number;
+		struct in_addr address; /* that the node must have; INADDR_ANY: none is known */
 		bool everywhere; /* the configuration is known to name no address for it */
 	} ports[PREFLIGHT_MAX_PORTS];
 	unsigned n;

@@ -296,6 +296,8 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 		return device(arguments[0]);
 	case CLU_Q_VACANT:
 		return preflight_vacant_folder(arguments[0], detail);
+	case CLU_Q_UNOCCUPIED:
+		return preflight_unoccupied_folder(arguments[0], arguments[1] ?: CLU_PREFLIGHT_NONE, detail);
 	case CLU_Q_FSTYPE:
 		return file_system_type(arguments[0]);
 	case CLU_Q_VOLUME_GROUP:
@@ -348,6 +350,7 @@ static enum clu_answer answer_to(enum clu_question question, uint32_t *digest)
 	case CLU_Q_IDLE_ADDRESS:
 		return idle_address();
 	case CLU_Q_MOUNTPOINT:
+	case CLU_Q_FLOATING:
 	case CLU_Q_RUNNING:
 	case CLU_Q_ROUTER:
 	case CLU_Q_EARLIER_ADDRESS:
@@ -412,6 +415,8 @@ static int answer_all(struct question *all, size_t n)
 	for (size_t i = 0; !r && i < n; i++)
 		if (all[i].line[0] == CLU_Q_MOUNTPOINT && all[i].line[1])
 			r = preflight_resolve_mountpoint(all[i].line + 2);
+		else if (all[i].line[0] == CLU_Q_FLOATING && all[i].line[1])
+			r = preflight_add_floating(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_RUNNING && all[i].line[1])
 			r = preflight_add_running(all[i].line + 2);
 		else if (all[i].line[0] == CLU_Q_ROUTER && all[i].line[1])

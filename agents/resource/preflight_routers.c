@@ -32,6 +32,24 @@ struct earlier {
 
 static struct router *routers;
 static struct earlier *earlier_addresses;
+static struct clu_buf floating; /* a struct lvs_addr for each address of a service; AF_UNSPEC for a host name */
+
+static int parse_without_prefix(const char *address, struct lvs_addr *ret)
+{
+	char text[LVS_ADDR_TEXT];
+
+	snprintf(text, sizeof(text), "%.*s", (int)strcspn(address, "/"), address);
+	return lvs_addr_parse(text, ret);
+}
+
+int preflight_add_floating(const char *address)
+{
+	struct lvs_addr parsed = { .family = AF_UNSPEC };
+
+	(void)parse_without_prefix(address, &parsed);
+	clu_buf_append(&floating, &parsed, sizeof(parsed));
+	return floating.error;
+}
 
 int preflight_add_router(const char *arguments)
 {
@@ -107,13 +125,27 @@ static const struct lvs_conf *conf_of(struct router *r)
 	return r->conf;
 }
 
-static bool collides(struct router *r, const char *address, const char *services)
+bool preflight_may_float(const char *address)
 {
-	char text[LVS_ADDR_TEXT];
+	const struct lvs_addr *all = (void *)floating.data;
 	struct lvs_addr wanted;
 
-	snprintf(text, sizeof(text), "%.*s", (int)strcspn(address, "/"), address);
-	return lvs_addr_parse(text, &wanted) == 0 && !clu_preflight_share_name(r->services, services) && conf_of(r) &&
+	if (lvs_addr_parse(address, &wanted) < 0)
+		return true;
+	for (size_t i = 0; i < floating.len / sizeof(*all); i++)
+		if (all[i].family == AF_UNSPEC || !lvs_addr_cmp(&all[i], &wanted))
+			return true;
+	for (struct router *r = routers; r; r = r->next)
+		if (!conf_of(r) || lvs_conf_floats(r->conf, &wanted))
+			return true;
+	return false;
+}
+
+static bool collides(struct router *r, const char *address, const char *services)
+{
+	struct lvs_addr wanted;
+
+	return parse_without_prefix(address, &wanted) == 0 && !clu_preflight_share_name(r->services, services) && conf_of(r) &&
 	       lvs_conf_floats(r->conf, &wanted);
 }
 

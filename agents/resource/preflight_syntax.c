@@ -7,18 +7,23 @@
 
 #include "preflight_syntax.h"
 
+#include <arpa/inet.h>
+#include <errno.h>
 #include <fnmatch.h>
 #include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "clu_capture.h"
 #include "clu_path.h"
 #include "mount_table.h"
+#include "preflight_listen.h"
 #include "preflight_mounted.h"
 #include "preflight_path.h"
 #include "preflight_ports.h"
+#include "preflight_routers.h"
 #include "server_conf.h"
 
 #define DEADLINE_S 2
@@ -34,7 +39,7 @@ static const struct format {
 	{ "nginx", ";{}", "[emerg]",
 		{ "unknown ", "unexpected ", "is not terminated", "has no opening", "is not allowed here", "duplicate",
 			"invalid ", "No such file", "cannot load certificate", "key values mismatch", "is defined for",
-			"getpwnam", "could not build", "_compile() failed" } },
+			"getpwnam", "could not build", "_compile() failed", "host not found" } },
 	{ "apache", "", "",
 		{ "Invalid command", "was not closed", "without matching", "Expected </", " takes ", "Illegal option",
 			"not allowed here", "cannot occur", "multiple Listeners", "No such file", "exist or is empty",
@@ -50,8 +55,9 @@ struct scan {
 	struct server_conf conf;
 	bool is_untestable;
 	bool gets_certificates; /* at its start */
+	bool may_bind_any; /* a listener may not need its address */
 	char cache[PATH_MAX]; /* the last one that is in no other */
-	char missing[PATH_MAX]; /* a folder of logs or caches, or a zone */
+	char missing[PATH_MAX]; /* a folder of logs or caches, a zone, or an address */
 	struct clu_buf zones_used; /* each name is followed by a colon, as in its definition */
 	struct clu_buf zones_defined; /* all statements that may define one */
 };
@@ -120,6 +126,53 @@ static void check_zones(struct scan *s)
 	clu_buf_free(&s->zones_defined);
 }
 
+/* The kernel knows about ip_nonlocal_bind and local routes. No server can miss the UDP port that it picks. */
+static bool can_bind(struct in_addr address)
+{
+	const struct sockaddr_in place = { .sin_family = AF_INET, .sin_addr = address };
+	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	bool can = fd < 0 || bind(fd, (const struct sockaddr *)&place, sizeof(place)) == 0 || errno != EADDRNOTAVAIL;
+
+	if (fd >= 0)
+		close(fd);
+	return can;
+}
+
+/* Options of HAProxy and Apache that bind any address, or leave a listener out or to another namespace. */
+static bool frees_listener(const char *word, const char *rest)
+{
+	if (strcmp(word, "bind") != 0 && strcasecmp(word, "listen") != 0)
+		return !strcmp(word, "disabled");
+	return strstr(rest, "disabled") || strstr(rest, "transparent") || strstr(rest, "namespace") || strstr(rest, "freebind");
+}
+
+/* nginx serves the addresses of a port through its wildcard socket, if it has one. add_place() passes over some of those. */
+static bool has_wildcard(const char *word, const char *value, const char *rest)
+{
+	return !strcmp(word, "listen") && (!strcmp(value, "*") || strstr(rest, "reuseport"));
+}
+
+static bool needs_address(const struct preflight_listen *l, unsigned at)
+{
+	for (unsigned i = 0; i < l->n; i++)
+		if (l->ports[i].everywhere && l->ports[i].number == l->ports[at].number)
+			return false;
+	return l->ports[at].address.s_addr != INADDR_ANY;
+}
+
+/* No server's test binds its addresses. A file that was copied from another node often names that node's. */
+static void check_addresses(struct scan *s, const char *file)
+{
+	struct preflight_listen l;
+	char text[INET_ADDRSTRLEN];
+
+	preflight_listen_read(s->format->server, file, "", &l);
+	for (unsigned i = 0; i < l.n && l.n < PREFLIGHT_MAX_PORTS; i++)
+		if (needs_address(&l, i) && !can_bind(l.ports[i].address) &&
+			!preflight_may_float(inet_ntop(AF_INET, &l.ports[i].address, text, sizeof(text))))
+			snprintf(s->missing, sizeof(s->missing), "its address %s, which neither this node nor a service has", text);
+}
+
 static bool any_may_appear(const char *words)
 {
 	char path[PATH_MAX];
@@ -158,6 +211,7 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 	struct scan *s = scan;
 
 	s->is_untestable |= names_mounted_disk(value) || names_mounted_disk(rest);
+	s->may_bind_any |= frees_listener(word, rest) || has_wildcard(word, value, rest);
 	if (!strcmp(s->format->server, "haproxy")) {
 		/* Its unit sets the variables. A message names a relative path without its base. */
 		s->is_untestable |= strchr(value, '$') || strstr(rest, "${") || !strcmp(word, "default-path");
@@ -279,6 +333,8 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 	check_zones(&s);
 	if (s.is_untestable || s.conf.has_unseen)
 		return CLU_A_UNKNOWN;
+	if (!s.may_bind_any && !s.conf.incomplete)
+		check_addresses(&s, *file);
 	snprintf(script, sizeof(script), "%s/resource/server_test.sh", clu_path(CLU_PATH_LIBEXEC));
 	refuses = fails_test(&s, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
 	if (!refuses && !*s.missing)

@@ -8,7 +8,7 @@
 bool clu_preflight_gets_answer(enum clu_question question)
 {
 	return question != CLU_Q_MOUNTPOINT && question != CLU_Q_RUNNING && question != CLU_Q_ROUTER &&
-	       question != CLU_Q_EARLIER_ADDRESS && question != CLU_Q_EARLIER_WRITER;
+	       question != CLU_Q_EARLIER_ADDRESS && question != CLU_Q_EARLIER_WRITER && question != CLU_Q_FLOATING;
 }
 
 const char *clu_preflight_restarting_unit(const char *detail)
@@ -27,6 +27,7 @@ const char *clu_preflight_noun(enum clu_question question)
 		[CLU_Q_KEY] = "cluster key",
 		[CLU_Q_DEVICE] = "device",
 		[CLU_Q_VACANT] = "mount point",
+		[CLU_Q_UNOCCUPIED] = "mount point",
 		[CLU_Q_FSTYPE] = "file system type",
 		[CLU_Q_VOLUME_GROUP] = "volume group",
 		[CLU_Q_DRBD] = "DRBD resource",
@@ -195,6 +196,12 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		clu_buf_str(remedy, "unmount that, or set force_unmount=\"1\"");
 		return true;
 	}
+	if (r->answer == CLU_A_OCCUPIED) {
+		clu_buf_printf(why, "%s: another file system is in the way of %s%s%s", r->resource, r->subject,
+			*r->detail ? ": it is mounted on " : "", r->detail);
+		clu_buf_str(remedy, "unmount that and keep it from being mounted at a boot, or choose another mount point");
+		return true;
+	}
 	if (r->answer == CLU_A_UNGUARDED) {
 		clu_buf_printf(why, "%s, so systemd may mount a service's disk while another node uses it", r->detail);
 		clu_buf_str(remedy, "remove that cause, or take the services' disks out of /etc/fstab and remove their mount units");
@@ -206,7 +213,7 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 	}
 	if (r->answer == CLU_A_SERVER_REFUSES) {
 		clu_buf_printf(why, "%s: the server refuses its configuration: see %s", r->resource, r->detail);
-		clu_buf_str(remedy, "correct it, or add the file, folder, module or user that it names");
+		clu_buf_str(remedy, "correct it, or add the file, folder, module, user or host that it names");
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -13,6 +13,7 @@
 
 enum clu_question {
 	CLU_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
+	CLU_Q_FLOATING = 'I', /* an address of a service: a server may listen on it. It gets no answer */
 	CLU_Q_RUNNING = 'U', /* a service that this node runs. It gets no answer */
 	CLU_Q_ROUTER = 'R', /* with=SERVICE,... that share its node, then see clu_preflight_end_router(). It gets no answer */
 	CLU_Q_EARLIER_ADDRESS = 'E', /* as CLU_Q_IDLE_ADDRESS: a router that has it too gives way. It gets no answer */
@@ -23,6 +24,7 @@ enum clu_question {
 	CLU_Q_KEY = 'k', /* the same, if corosync uses that file */
 	CLU_Q_DEVICE = 'd', /* as <fs> names it */
 	CLU_Q_VACANT = 'v', /* a mount point: a mount there would hide the data of no server */
+	CLU_Q_UNOCCUPIED = 'o', /* a mount point and its source: only mounts of services are on or below it */
 	CLU_Q_FSTYPE = 't',
 	CLU_Q_VOLUME_GROUP = 'g', /* its name, its enum clu_group_flag, and the lv_name of an <lvm> */
 	CLU_Q_DRBD = 'r', /* the name of a resource */
@@ -89,12 +91,13 @@ enum clu_answer {
 	CLU_A_NO_VOLUME_LIST = 'V',
 	CLU_A_NOT_RUNNING = 'n',
 	CLU_A_ROUTER_REFUSES = 'L',
-	CLU_A_SERVER_REFUSES = 'y', /* the detail is FILE:LINE, a path, or a zone of nginx */
+	CLU_A_SERVER_REFUSES = 'y', /* the detail is FILE:LINE, a path, a zone of nginx, or an address */
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */
 	CLU_A_READ = 'r', /* other services read the files in the mount point; the detail lists them */
 	CLU_A_COVERS = 'v', /* the same, and the mount is there already */
+	CLU_A_OCCUPIED = 'O', /* the detail is the place of the mount, if that fits */
 	CLU_A_OWN_ADDRESS = 'o',
 	CLU_A_ACTIVE = 'a',
 	CLU_A_SHARED = 'R', /* by a router and a service that may run on different nodes; the detail names the other one */

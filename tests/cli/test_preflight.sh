@@ -91,6 +91,14 @@ flock 7
 expect 0 '^uu\+\+$' ask "v $tmp/real/" "v $tmp/link" "v $tmp/bin" "v /"
 exec 7>&-
 
+# Only a mount that no service has is in the way.
+mkdir -p "$tmp/top/in"
+# shellcheck disable=SC2016
+expect 0 '^O\+\+$' unshare -m sh -c 'mount -n -t tmpfs none "$0/top/in" && mkdir "$0/top/in/x" &&
+	mount -n -t tmpfs none "$0/top/in/x" && for line in "o\t$0/top/" "o\t$0/top\nm\t$0/top/in" "o\t$0/top/in\ttmpfs"; do
+		printf "$line\n" | ./hawser-preflight
+	done | cut -f 1 | tr -d "\n"' "$tmp"
+
 # A port counts if the configuration names it without a condition, and a process holds it on all addresses.
 program bin/ss $'#!/bin/sh\nprintf "LISTEN 0 5 %s *:*\\n" 0.0.0.0:80 "*:443" 10.0.0.1:81'
 mkdir "$tmp/sites"

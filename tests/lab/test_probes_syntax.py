@@ -3,6 +3,7 @@
 import os
 
 import pytest
+from hawserlab import lab_conf
 from hawserlab.lab_agents import sh
 from test_probes import DISK, IP, NGINX, booted_pair, problems  # noqa: F401
 from test_probes_owner import run_on_first
@@ -18,19 +19,23 @@ OF_NGINX = ("/etc/nginx/conf.d/x.conf",
              'access_log "/var/log/my site/log" combined;': "/var/log/my site",
              "limit_req zone=api burst=5; limit_req_zone $host zone=b:1m rate=1r/s;": "the undefined zone api",
              "limit_req burst=5 zone=b; limit_req_zone $host zone=a_b:1m rate=1r/s;": "the undefined zone b",
+             "server { location / { proxy_pass http://no-backend; } }": "{}:1",
+             "server { listen 192.0.2.1:81; }": "its address 192.0.2.1",
              "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
              "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
              "proxy_cache_path /var/cache/site/ keys_zone=a:1m; proxy_cache_path /var/cache/site/api keys_zone=b:1m;",
              "limit_req zone=a; limit_req_zone ${host}x\n zone=a:1m rate=1r/s;",
              "limit_conn_zone $host zone=a:1m; limit_conn a 1;", "include /run/made/x.conf; limit_conn a 1;",
-             "server { listen 192.0.2.1:81; access_log /var/log/nginx/unmade; }"])
+             "server { listen 192.0.2.1:81; } server { listen 81; }",
+             "server { listen %s:81; access_log /var/log/nginx/unmade; }" % lab_conf.VIP])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
-              "ErrorLog /var/log/site/log": "/var/log/site/", "<Location />\nRequire none\n</Location>": "{}:2"},
+              "ErrorLog /var/log/site/log": "/var/log/site/", "<Location />\nRequire none\n</Location>": "{}:2",
+              "Listen 192.0.2.1:81": "its address 192.0.2.1"},
              [SSL + "SSLCertificateFile /var/link/x.pem", "ErrorLog /var/my-data/logs/log",
               "DocumentRoot /var/my-data/www", "IncludeOptional /var/my-data/*.load\nSSLEngine off",
-              "ErrorLog ${LOGS}/log"])
+              "ErrorLog ${LOGS}/log", "Listen %s:81" % lab_conf.VIP, "<IfDefine X>\nListen 192.0.2.1:81\n</IfDefine>"])
 
 
 @pytest.mark.parametrize("server, texts", [(NGINX, OF_NGINX), ('<nginx name="web"/>', OF_NGINX),
@@ -62,10 +67,14 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
     assert "refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)
     sh(n1, "mkdir /etc/empty")
-    for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
+    for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a", "bind 192.0.2.1:82":
         n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
         assert "refuses its configuration" in problems(n2), line
-    sh(n1, "mkdir /run/filled")
+    sh(n1, "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
+    assert "No problems" in problems(n2)
+    sh(n1, "echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind; mkdir /run/filled")
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 192.0.2.1:81 transparent\n")
+    assert "No problems" in problems(n2)
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81 ssl crt /run/filled/\n")
     assert "No problems" in problems(n2)
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")

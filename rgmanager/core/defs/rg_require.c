@@ -157,6 +157,8 @@ void rg_require_storage(struct rg_requirements *r, const struct rg_policy *p, st
 
 		if (folder && *folder && !strpbrk(folder, "\t\n"))
 			clu_buf_printf(&r->context, "%c\t%s\n", CLU_Q_MOUNTPOINT, folder);
+		if (i->address && !strpbrk(i->address, "\t\n"))
+			clu_buf_printf(&r->context, "%c\t%s\n", CLU_Q_FLOATING, i->address);
 		provides |= i->type->kind == CLU_RES_VOLUME || may_do_anything(i, libexec);
 		r->has_other_volumes |= is_other_volume(i);
 	}

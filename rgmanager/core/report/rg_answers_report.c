@@ -62,7 +62,8 @@ bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
 {
 	const struct rg_svc *s = rg_svc_find(&rg->cluster, q->svc);
 
-	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && !(q->answer == CLU_A_ACTIVE && q->res_id))
+	if (q->answer != CLU_A_PORT_TAKEN && q->answer != CLU_A_IN_USE && q->answer != CLU_A_OCCUPIED &&
+		!(q->answer == CLU_A_ACTIVE && q->res_id))
 		return false;
 	/* A started service has its own disks mounted, so an update adds this one. */
 	if (q->answer == CLU_A_IN_USE && s && s->state == RG_STARTED && s->txn == q->txn && rg_gains_mountpoint(s->local))

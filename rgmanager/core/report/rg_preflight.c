@@ -155,7 +155,8 @@ static bool is_outdated(const struct rg *rg)
 	for (unsigned i = 0; i < p->run.answered && p->began.stops != rg->stops; i++) {
 		const struct rg_requirement *q = &p->run.list[i];
 
-		if ((q->answer == CLU_A_PORT_TAKEN || (q->answer == CLU_A_ACTIVE && q->res_id)) && !rg_is_own_work(rg, q))
+		if ((q->answer == CLU_A_PORT_TAKEN || q->answer == CLU_A_OCCUPIED || (q->answer == CLU_A_ACTIVE && q->res_id)) &&
+			!rg_is_own_work(rg, q))
 			return true;
 	}
 	return p->began.version != rg->cluster.version;

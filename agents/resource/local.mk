@@ -61,7 +61,7 @@ agents/resource/hawser-postgres agents/resource/drbd-fence-peer: Makefile
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c lib/base/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c \
-	agents/resource/mount_hidden.h agents/resource/mount_hidden.c
+	agents/resource/mount_hidden.h agents/resource/mount_hidden.c agents/resource/mount_record.h agents/resource/mount_record.c
 hawser_mounts_CFLAGS = $(AM_CFLAGS)
 hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
@@ -71,7 +71,7 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/preflight_listen.h agents/resource/preflight_listen.c agents/resource/preflight_devices.h \
 	agents/resource/server_conf.h agents/resource/server_conf.c \
 	agents/resource/preflight_readers.h agents/resource/preflight_readers.c agents/resource/mount_readers.c \
-	agents/resource/mount_programs.h agents/resource/mount_programs.c \
+	agents/resource/mount_programs.h agents/resource/mount_programs.c agents/resource/mount_record.c \
 	agents/resource/preflight_listing.h agents/resource/preflight_listing.c \
 	agents/resource/preflight_volumes.h agents/resource/preflight_volumes.c \
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \

@@ -6,9 +6,11 @@
  *   find     0: SOURCE is mounted on DIR (prints the type); 7: it is not
  *   vacant   0: SOURCE may be mounted on DIR; 1: another mount, or a server that works in DIR, is in the way
  *   mountable
- *            as vacant, for the agent "Filesystem": SOURCE may be mounted already, there or elsewhere. RECORD gets
- *            another disk on DIR
- *   foreign  0: that disk is the only mount on DIR; else 1, without a reason
+ *            as vacant, for the agent "Filesystem": SOURCE may be mounted already, there or elsewhere
+ *   foreign  for that agent too. 3: only other disks are mounted on DIR; else 0, and RECORD is brought up to date
+ *   adopt    after that agent's start: the mount on DIR is known as SOURCE's, whichever device it shows
+ *   unoccupied
+ *            before an update. 1: another disk is mounted on DIR, and it is no resource's
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
  *   isolate  keeps unmounts inside those from propagating to places outside DIR
@@ -19,7 +21,7 @@
  *
  * hawser-mounts option TYPE OPTION: 1 if the kernel's driver of TYPE rejects the name or the value of OPTION, else 0.
  *
- * RECORD is a file that identifies the mount when SOURCE no longer can: the device has gone, or its name has passed to another.
+ * RECORD is the resource's file of mount_record.h.
  * Exit code 1 comes with its reason on standard output.
  */
 #include "config.h"
@@ -28,6 +30,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <libgen.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -40,11 +43,12 @@
 
 #include "mount_foreign.h"
 #include "mount_hidden.h"
+#include "mount_record.h"
 #include "mount_table.h"
 #include "mount_users.h"
 
+#define FOREIGN 3
 #define NOT_MOUNTED 7
-#define RECORD_MAX (3 * PATH_MAX + 128)
 #define INITIAL_PID_NAMESPACE 0xeffffffcu /* its inode number, which the kernel fixes */
 
 struct resource {
@@ -73,35 +77,6 @@ static void read_text(const char *path, char *ret, size_t size)
 	ret[n > 0 ? n : 0] = '\0';
 	if (fd >= 0)
 		close(fd);
-}
-
-static void describe(const struct mount_entry *e, char ret[RECORD_MAX])
-{
-	snprintf(ret, RECORD_MAX, "%u:%u\n%s\n%s\n%s\n%s\n", major(e->dev), minor(e->dev), e->type, e->source, e->root, e->dir);
-}
-
-static bool is_recorded(const char *record, const struct mount_entry *e)
-{
-	char found[RECORD_MAX], expected[RECORD_MAX];
-
-	read_text(record, found, sizeof(found));
-	describe(e, expected);
-	return !strcmp(found, expected);
-}
-
-static int write_record(const struct resource *r, const struct mount_entry *e)
-{
-	char text[RECORD_MAX];
-	FILE *f;
-
-	if (is_recorded(r->record, e))
-		return 0;
-	describe(e, text);
-	f = fopen(r->record, "we");
-	if (!f)
-		return -errno;
-	fputs(text, f);
-	return fclose(f) ? -errno : 0;
 }
 
 static bool same_file(const char *path, const struct stat *st)
@@ -145,7 +120,7 @@ static bool on_device(const struct resource *r, const struct mount_entry *e)
 /* e is a mount on the resource's folder. */
 static bool is_own(const struct resource *r, const struct mount_entry *e)
 {
-	if (on_device(r, e) || is_recorded(r->record, e))
+	if (on_device(r, e) || mount_is_recorded(r->record, e))
 		return true;
 	if (S_ISBLK(r->st.st_mode))
 		return false;
@@ -176,7 +151,7 @@ static int find(const struct resource *r)
 	if (top && !is_own(r, top))
 		return refuse("%s is mounted over %s on %s: unmount it", top->source, r->source, r->dir);
 	/* The record is an aid. A full /run must not fail a check. */
-	(void)write_record(r, own);
+	(void)mount_write_record(r->record, own);
 	puts(own->type);
 	return 0;
 }
@@ -239,48 +214,63 @@ static int refuse_occupied(const struct resource *r, const struct mount_entry *t
 	return refuse("%s (%s) is mounted on %s in place of %s: unmount it", top->source, top->type, r->dir, r->source);
 }
 
+static int hides_no_mount(const struct resource *r)
+{
+	for (size_t i = 0; i < r->table.n; i++)
+		if (mount_path_below(r->table.entries[i].dir, r->dir))
+			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
+	return 0;
+}
+
 static int vacant(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
 
 	if (top)
 		return refuse_occupied(r, top);
-	for (size_t i = 0; i < r->table.n; i++)
-		if (mount_path_below(r->table.entries[i].dir, r->dir))
-			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
-	if (!device_is_shared() && not_mounted(r))
-		return 1;
-	return hides_no_server(r);
+	return hides_no_mount(r) || (!device_is_shared() && not_mounted(r)) || hides_no_server(r);
 }
 
 /* The mount of a folder or an image shows the device that it lies on. */
 static bool is_other_disk(const struct resource *r, const struct mount_entry *e)
 {
+	if (mount_is_recorded(r->record, e))
+		return false;
 	return S_ISBLK(r->st.st_mode) ? mount_is_other_disk(e, r->st.st_rdev) : !r->st.st_mode && mount_is_other_disk(e, 0);
 }
 
-/* "Filesystem" takes any mount on its folder for its own, so the service would write to that disk. It sees those below. */
 static int mountable(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
 
-	unlink(r->record);
 	if (!top)
-		return hides_no_server(r);
-	if (!is_other_disk(r, top))
-		return 0;
-	/* The start must fail even if /run is full. */
-	(void)write_record(r, top);
-	return refuse_occupied(r, top);
+		return hides_no_mount(r) || hides_no_server(r);
+	return is_other_disk(r, top) ? refuse_occupied(r, top) : 0;
 }
 
-/* The name of a device may pass to another while it is mounted. So only a mount that was there before the start is foreign. */
+/* An option such as "loop" may put another device between the source and its mount. A full /run must not fail the agent. */
+static int adopt(const struct resource *r)
+{
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+
+	if (top)
+		(void)mount_write_record(r->record, top);
+	else
+		unlink(r->record);
+	return 0;
+}
+
+/* The resource's own disk may lie under another. Then a stop is not done until that one is unmounted too. */
 static int foreign(const struct resource *r)
 {
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+
+	if (!top || !is_other_disk(r, top))
+		return adopt(r);
 	for (const struct mount_entry *e = r->table.entries; e < r->table.entries + r->table.n; e++)
-		if (!strcmp(e->dir, r->dir) && !(is_recorded(r->record, e) && is_other_disk(r, e)))
-			return 1;
-	return !mount_table_top(&r->table, r->dir);
+		if (!strcmp(e->dir, r->dir) && !is_other_disk(r, e))
+			return 0;
+	return FOREIGN;
 }
 
 static int record(const struct resource *r)
@@ -290,25 +280,31 @@ static int record(const struct resource *r)
 
 	if (!top || (S_ISBLK(r->st.st_mode) && major(top->dev) && !on_device(r, top)))
 		return refuse("mount reported success, but %s is not mounted on %s: look at dmesg", r->source, r->dir);
-	error = write_record(r, top);
+	error = mount_write_record(r->record, top);
 	return error < 0 ? refuse("%s cannot be written: %s", r->record, strerror(-error)) : 0;
 }
 
-/* The records of all resources are in one folder. */
+static bool has_record(const struct resource *r, const struct mount_entry *e, const char *names)
+{
+	char copy[PATH_MAX];
+
+	snprintf(copy, sizeof(copy), "%s", r->record);
+	return mount_has_record(dirname(copy), names, e);
+}
+
 static bool is_resource(const struct resource *r, const struct mount_entry *e)
 {
-	const char *name = strrchr(r->record, '/');
-	char pattern[PATH_MAX];
-	bool found = false;
-	glob_t g;
+	return has_record(r, e, MOUNT_RECORDS_OF_FS);
+}
 
-	snprintf(pattern, sizeof(pattern), "%.*s/*.mount", name ? (int)(name - r->record) : 0, r->record);
-	if (glob(pattern, 0, NULL, &g))
-		return false;
-	for (size_t i = 0; i < g.gl_pathc && !found; i++)
-		found = is_recorded(g.gl_pathv[i], e);
-	globfree(&g);
-	return found;
+/* A mount of the cluster is no obstacle to an update: that may remove it. */
+static int unoccupied(const struct resource *r)
+{
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+
+	if (!top || !is_other_disk(r, top) || has_record(r, top, MOUNT_RECORDS_ALL))
+		return 0;
+	return refuse_occupied(r, top);
 }
 
 static dev_t parent_device(const struct mount_table *t, const struct mount_entry *e)
@@ -571,6 +567,10 @@ static int run(const char *verb, const struct resource *r)
 		return mountable(r);
 	if (!strcmp(verb, "foreign"))
 		return foreign(r);
+	if (!strcmp(verb, "adopt"))
+		return adopt(r);
+	if (!strcmp(verb, "unoccupied"))
+		return unoccupied(r);
 	if (!strcmp(verb, "record"))
 		return record(r);
 	if (!strcmp(verb, "inside"))
@@ -610,8 +610,8 @@ int main(int argc, char **argv)
 	if (argc == 4 && !strcmp(argv[1], "option"))
 		return check_option(argv[2], argv[3]);
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
-		fputs("usage: hawser-mounts find|vacant|mountable|foreign|record|inside|isolate|users|term|kill|copies-term|"
-		      "copies-kill|unused SOURCE DIR RECORD\n",
+		fputs("usage: hawser-mounts find|vacant|mountable|foreign|adopt|unoccupied|record|inside|isolate|users|"
+		      "term|kill|copies-term|copies-kill|unused SOURCE DIR RECORD\n",
 			stderr);
 		return 2;
 	}

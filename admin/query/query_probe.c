@@ -133,8 +133,7 @@ static const char *ask(struct rg_requirements *needs)
 
 static void judge(struct probe *p, const struct rg_requirement *q)
 {
-	bool is_active = q->answer == CLU_A_ACTIVE || q->answer == CLU_A_PORT_TAKEN || q->answer == CLU_A_IN_USE ||
-			 q->answer == CLU_A_OCCUPIED;
+	bool is_active = q->answer == CLU_A_ACTIVE || q->answer == CLU_A_PORT_TAKEN || q->answer == CLU_A_IN_USE;
 	bool needs_port = q->answer == CLU_A_PORT_TAKEN && task_has(json_object_get(p->arguments, "added"), q->resource);
 	struct clu_buf why = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 

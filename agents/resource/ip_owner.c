@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 /* As in agent_shell.sh. */
-static const char *folder(void)
+const char *resource_run_folder(void)
 {
 	const char *given = getenv("HAWSER_RESOURCE_RUN");
 
@@ -26,7 +26,7 @@ static const char *record_of(const struct hwip_addr *a, char ret[PATH_MAX])
 
 	bare.prefix = HWIP_NO_PREFIX;
 	hwip_format(&bare, text);
-	snprintf(ret, PATH_MAX, "%s/%s.address", folder(), text);
+	snprintf(ret, PATH_MAX, "%s/%s.address", resource_run_folder(), text);
 	return ret;
 }
 
@@ -42,7 +42,7 @@ int ip_record_floating(const struct hwip_addr *a)
 	char path[PATH_MAX];
 	int fd;
 
-	if (mkdir(folder(), 0755) < 0 && errno != EEXIST)
+	if (mkdir(resource_run_folder(), 0755) < 0 && errno != EEXIST)
 		return -errno;
 	fd = open(record_of(a, path), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 	return fd < 0 || close(fd) < 0 ? -errno : 0;

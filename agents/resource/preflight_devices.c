@@ -14,7 +14,9 @@
 
 #include "clu_capture.h"
 #include "clu_udev.h"
+#include "ip_owner.h"
 #include "mount_hidden.h"
+#include "mount_record.h"
 #include "mount_table.h"
 #include "preflight_path.h"
 #include "preflight_readers.h"
@@ -256,11 +258,16 @@ static bool is_other_source(const struct mount_entry *e, const char *source)
 	return mount_is_other_disk(e, number);
 }
 
+static bool is_of_resource(const struct mount_entry *e)
+{
+	return mount_has_record(resource_run_folder(), MOUNT_RECORDS_ALL, e);
+}
+
 static bool is_on_disk_of_service(const struct mount_entry *inner, const char *folder)
 {
 	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++)
 		if ((e == inner || mount_path_below(inner->dir, e->dir)) && mount_path_below(e->dir, folder) &&
-			preflight_is_mountpoint(e->dir))
+			(preflight_is_mountpoint(e->dir) || is_of_resource(e)))
 			return true;
 	return false;
 }
@@ -287,7 +294,7 @@ enum clu_answer preflight_unoccupied_folder(const char *name, const char *source
 	if (!e && !realpath(path, real))
 		return CLU_A_PRESENT;
 	e = e ?: mount_table_top(&mounts, real);
-	if (e && (preflight_is_shared_mountpoint(name) || !is_other_source(e, source)))
+	if (e && (!is_other_source(e, source) || is_of_resource(e)))
 		return CLU_A_PRESENT;
 	e = e ?: foreign_mount_below(real);
 	if (!e)

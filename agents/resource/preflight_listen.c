@@ -62,7 +62,7 @@ static void add(struct preflight_listen *l, unsigned long port, bool everywhere)
 	add_at(l, port, everywhere, (struct in_addr){ INADDR_ANY });
 }
 
-/* [ADDRESS:]PORT */
+/* [ADDRESS:]PORT, or only the address for port 80 of nginx */
 static void add_place(struct scan *s, const char *place, const char *options)
 {
 	const char *colon = strchr(place, ':');
@@ -72,8 +72,10 @@ static void add_place(struct scan *s, const char *place, const char *options)
 	if (strpbrk(place, "[@") || strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
 		return;
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(place, ":"), place);
-	(void)inet_pton(AF_INET, host, &address);
-	add_at(s->ret, port_of(colon ? colon + 1 : place), !colon || place + strspn(place, "*0.") == colon, address);
+	if ((inet_pton(AF_INET, host, &address) == 1 || *host == '*') && !colon)
+		add_at(s->ret, 80, address.s_addr == INADDR_ANY, address);
+	else
+		add_at(s->ret, port_of(colon ? colon + 1 : place), !colon || place + strspn(place, "*0.") == colon, address);
 }
 
 static void web_statement(struct scan *s, const char *word, const char *value, const char *rest)

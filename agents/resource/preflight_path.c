@@ -14,11 +14,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "mount_table.h"
-
 #define MAX_LINKS 40
 
-static void *mountpoints, *shared_mountpoints;
+static void *mountpoints;
 static const char *allowed_name, *allowed_real;
 static bool allowed_is_mounted;
 
@@ -89,36 +87,18 @@ static bool follow(const char *path, char ret[PATH_MAX])
 	return true;
 }
 
-/* 1: it was there already. */
-static int add_to(void **set, const char *path)
-{
-	char *copy = strdup(path), **found;
-
-	if (copy)
-		mount_path_tidy(copy);
-	found = copy ? tsearch(copy, set, compare) : NULL;
-	if (found && *found == copy)
-		return 0;
-	free(copy);
-	return found ? 1 : -ENOMEM;
-}
-
 int preflight_add_mountpoint(const char *path)
 {
-	int r = add_to(&mountpoints, path);
+	size_t len = strlen(path);
+	char *copy, **found;
 
-	if (r > 0)
-		r = add_to(&shared_mountpoints, path);
-	return r < 0 ? r : 0;
-}
-
-bool preflight_is_shared_mountpoint(const char *path)
-{
-	char copy[PATH_MAX];
-
-	snprintf(copy, sizeof(copy), "%s", path);
-	mount_path_tidy(copy);
-	return tfind(copy, &shared_mountpoints, compare);
+	while (len && path[len - 1] == '/')
+		len--;
+	copy = strndup(path, len);
+	found = copy ? tsearch(copy, &mountpoints, compare) : NULL;
+	if (!found || *found != copy)
+		free(copy);
+	return found ? 0 : -ENOMEM;
 }
 
 bool preflight_is_mountpoint(const char *path)
@@ -142,7 +122,7 @@ int preflight_resolve_mountpoint(const char *path)
 	if (!follow(copy, folder))
 		return 0;
 	snprintf(whole, sizeof(whole), "%s/%s", strcmp(folder, "/") ? folder : "", name + 1);
-	return add_to(&mountpoints, whole) < 0 ? -ENOMEM : 0;
+	return preflight_add_mountpoint(whole);
 }
 
 enum clu_answer preflight_file(const char *path, char ret[PATH_MAX])

@@ -14,7 +14,6 @@
 int preflight_add_mountpoint(const char *path);
 int preflight_resolve_mountpoint(const char *path);
 bool preflight_is_mountpoint(const char *path);
-bool preflight_is_shared_mountpoint(const char *path); /* several resources have it */
 /*
  * Until the next call, this mount point may be entered under both of its names; NULL: none. If it is mounted, each path that
  * leads into it ends there, and counts as present.

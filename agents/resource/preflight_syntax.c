@@ -56,8 +56,9 @@ struct scan {
 	bool is_untestable;
 	bool gets_certificates; /* at its start */
 	bool may_bind_any; /* a listener may not need its address */
+	bool lacks_listen; /* the last server block of nginx, so far */
 	char cache[PATH_MAX]; /* the last one that is in no other */
-	char missing[PATH_MAX]; /* a folder of logs or caches, a zone, or an address */
+	char missing[PATH_MAX]; /* a folder of logs or caches, or a zone */
 	struct clu_buf zones_used; /* each name is followed by a colon, as in its definition */
 	struct clu_buf zones_defined; /* all statements that may define one */
 };
@@ -146,10 +147,19 @@ static bool frees_listener(const char *word, const char *rest)
 	return strstr(rest, "disabled") || strstr(rest, "transparent") || strstr(rest, "namespace") || strstr(rest, "freebind");
 }
 
-/* nginx serves the addresses of a port through its wildcard socket, if it has one. add_place() passes over some of those. */
-static bool has_wildcard(const char *word, const char *value, const char *rest)
+/*
+ * nginx serves the addresses of a port through its wildcard socket, if it has one. preflight_listen_read() does not list those
+ * with reuseport, or that of a server block without a listen.
+ */
+static void note_wildcards(struct scan *s, const char *word, const char *value, const char *rest)
 {
-	return !strcmp(word, "listen") && (!strcmp(value, "*") || strstr(rest, "reuseport"));
+	if (!strcmp(word, "listen")) {
+		s->may_bind_any |= strstr(rest, "reuseport") != NULL;
+		s->lacks_listen = false;
+	} else if (!strcmp(word, "server") && !*value) {
+		s->may_bind_any |= s->lacks_listen;
+		s->lacks_listen = true;
+	}
 }
 
 static bool needs_address(const struct preflight_listen *l, unsigned at)
@@ -161,16 +171,18 @@ static bool needs_address(const struct preflight_listen *l, unsigned at)
 }
 
 /* No server's test binds its addresses. A file that was copied from another node often names that node's. */
-static void check_addresses(struct scan *s, const char *file)
+static bool find_foreign_address(const struct scan *s, const char *file, char ret[CLU_PREFLIGHT_DETAIL_MAX])
 {
 	struct preflight_listen l;
-	char text[INET_ADDRSTRLEN];
 
+	if (s->may_bind_any || s->lacks_listen || s->conf.incomplete)
+		return false;
 	preflight_listen_read(s->format->server, file, "", &l);
 	for (unsigned i = 0; i < l.n && l.n < PREFLIGHT_MAX_PORTS; i++)
 		if (needs_address(&l, i) && !can_bind(l.ports[i].address) &&
-			!preflight_may_float(inet_ntop(AF_INET, &l.ports[i].address, text, sizeof(text))))
-			snprintf(s->missing, sizeof(s->missing), "its address %s, which neither this node nor a service has", text);
+			!preflight_may_float(inet_ntop(AF_INET, &l.ports[i].address, ret, CLU_PREFLIGHT_DETAIL_MAX)))
+			return true;
+	return false;
 }
 
 static bool any_may_appear(const char *words)
@@ -211,7 +223,7 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 	struct scan *s = scan;
 
 	s->is_untestable |= names_mounted_disk(value) || names_mounted_disk(rest);
-	s->may_bind_any |= frees_listener(word, rest) || has_wildcard(word, value, rest);
+	s->may_bind_any |= frees_listener(word, rest);
 	if (!strcmp(s->format->server, "haproxy")) {
 		/* Its unit sets the variables. A message names a relative path without its base. */
 		s->is_untestable |= strchr(value, '$') || strstr(rest, "${") || !strcmp(word, "default-path");
@@ -227,6 +239,7 @@ static void on_statement(void *scan, const char *word, const char *value, const 
 	if (*value == '/' && !fnmatch("*_cache_path", word, 0))
 		check_cache(s, value);
 	note_zones(s, word, value, rest);
+	note_wildcards(s, word, value, rest);
 	server_conf_follow_web(&s->conf, word, value);
 }
 
@@ -333,12 +346,10 @@ enum clu_answer preflight_syntax(const char *const *arguments, char detail[CLU_P
 	check_zones(&s);
 	if (s.is_untestable || s.conf.has_unseen)
 		return CLU_A_UNKNOWN;
-	if (!s.may_bind_any && !s.conf.incomplete)
-		check_addresses(&s, *file);
 	snprintf(script, sizeof(script), "%s/resource/server_test.sh", clu_path(CLU_PATH_LIBEXEC));
 	refuses = fails_test(&s, (const char *[]){ "/bin/sh", script, s.format->server, *file, name, root, NULL }, place);
 	if (!refuses && !*s.missing)
-		return CLU_A_UNKNOWN;
+		return find_foreign_address(&s, *file, detail) ? CLU_A_FOREIGN_ADDRESS : CLU_A_UNKNOWN;
 	if (!refuses)
 		memcpy(place, s.missing, sizeof(place));
 	snprintf(detail, CLU_PREFLIGHT_DETAIL_MAX, "%.90s", *place ? place : *file);

@@ -197,9 +197,10 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		return true;
 	}
 	if (r->answer == CLU_A_OCCUPIED) {
-		clu_buf_printf(why, "%s: another file system is in the way of %s%s%s", r->resource, r->subject,
-			*r->detail ? ": it is mounted on " : "", r->detail);
-		clu_buf_str(remedy, "unmount that and keep it from being mounted at a boot, or choose another mount point");
+		clu_buf_printf(why, "%s: another file system is mounted on %s", r->resource,
+			*r->detail ? r->detail : "the mount point, or below it");
+		clu_buf_str(remedy, "unmount that and keep it from being mounted at a boot, or give the service another mount "
+				    "point; findmnt names it");
 		return true;
 	}
 	if (r->answer == CLU_A_UNGUARDED) {
@@ -214,6 +215,12 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 	if (r->answer == CLU_A_SERVER_REFUSES) {
 		clu_buf_printf(why, "%s: the server refuses its configuration: see %s", r->resource, r->detail);
 		clu_buf_str(remedy, "correct it, or add the file, folder, module, user or host that it names");
+		return true;
+	}
+	if (r->answer == CLU_A_FOREIGN_ADDRESS) {
+		clu_buf_printf(why, "%s: the server would listen on %s, which neither this node nor a service has", r->resource,
+			r->detail);
+		clu_buf_str(remedy, "correct that address in the server's configuration, or add it to the service");
 		return true;
 	}
 	if (r->answer == CLU_A_AT_BOOT) {

@@ -91,7 +91,8 @@ enum clu_answer {
 	CLU_A_NO_VOLUME_LIST = 'V',
 	CLU_A_NOT_RUNNING = 'n',
 	CLU_A_ROUTER_REFUSES = 'L',
-	CLU_A_SERVER_REFUSES = 'y', /* the detail is FILE:LINE, a path, a zone of nginx, or an address */
+	CLU_A_SERVER_REFUSES = 'y', /* the detail is FILE:LINE, a path, or a zone of nginx */
+	CLU_A_FOREIGN_ADDRESS = 'A', /* a server would listen on an address that nothing here brings; the detail has it */
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
 	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */

@@ -398,7 +398,7 @@ void clu_res_needs(struct clu_needs *of)
 		if (has_type(of, s->types))
 			need_server(of, s);
 	if (folder)
-		ask(of, (struct clu_need){ .question = CLU_Q_UNOCCUPIED }, "%s\t%s", folder,
+		ask(of, (struct clu_need){ CLU_Q_UNOCCUPIED, .origin = CLU_NEED_OF_NODE }, "%s\t%s", folder,
 			value_of(of, "source device") ?: CLU_PREFLIGHT_NONE);
 	/* A bind mount of a folder on itself hides nothing. */
 	if (folder && strcmp(folder, value_of(of, "source device") ?: "") != 0)

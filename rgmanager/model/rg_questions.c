@@ -71,5 +71,6 @@ bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, s
 	const struct clu_preflight_result r = { q->question, q->answer, q->digest,
 		q->resource, q->subject, q->detail, q->package };
 
-	return clu_preflight_fault(&r, why, remedy);
+	/* An earlier script or unit may bring the address, as that of a tunnel. */
+	return !(q->answer == CLU_A_FOREIGN_ADDRESS && q->uncertain) && clu_preflight_fault(&r, why, remedy);
 }

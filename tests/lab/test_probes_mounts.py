@@ -1,33 +1,99 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A standby has a mount of its own on a service's mount point, or below it."""
+"""A node has a mount of its own on a service's mount point, or below it."""
 import os
 
 import pytest
 from hawserlab import lab_disk
 from hawserlab.lab_agents import is_mounted, sh
-from test_probes import DISK, booted_pair, problems  # noqa: F401
+from test_probes import DISK, SLEEPER, UNITS, booted_pair, is_active, problems, put  # noqa: F401
 from test_probes_owner import run_on_first
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 OCF_DISK = '<ocf name="data" type="Filesystem" device="/var/disk" directory="/var/my-data" fstype="ext4"/>'
+either_spelling = pytest.mark.parametrize("disk", [DISK, OCF_DISK], ids=["fs", "ocf"])
 
 
-@pytest.mark.parametrize("disk", [DISK, OCF_DISK], ids=["fs", "ocf"])
-@pytest.mark.parametrize("place", ["/var/my-data", "/var/my-data/usb"], ids=["on", "below"])
-def test_another_disk_is_reported_and_neither_used_nor_hidden(cluster, tmp_path, disk, place):
+@pytest.fixture(name="own")
+def second_disk(tmp_path):
+    (tmp_path / "own").mkdir()
+    with lab_disk.disk(str(tmp_path / "own"), "own%d" % os.getpid()) as device:
+        yield device
+
+
+def use_by_hand(node, device, place):
+    sh(node, "cp -a {0} /var/own; mkdir -p {1}; mount /var/own {1}; "
+       "systemd-run -u user -p StandardOutput=append:{1}/rows sleep 900".format(device, place))
+
+
+@either_spelling
+@pytest.mark.parametrize("place", ["/var/my-data", "/var/my-data/.usb"], ids=["on", "below"])
+def test_another_disk_is_reported_and_neither_used_nor_hidden(own, cluster, disk, place):
     n1, n2 = run_on_first(cluster, disk)
     sh(n1, "echo shared >/var/my-data/rows")
-    (tmp_path / "own").mkdir()
-    with lab_disk.disk(str(tmp_path / "own")) as own:
-        sh(n2, "cp -a {0} /var/own; mkdir -p {1}; mount /var/own {1}; echo own >{1}/kept".format(own, place))
-        said = problems(n1)
-        assert "would not survive the loss of n1" in said and "in the way of the mount point /var/my-data" in said
-        done = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
-        assert done.code and "it is mounted on " + place in " ".join(done.err.split()), done
-        assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
-        cluster.wait_service("service:s", owner="n1")
-        assert is_mounted(n2, place) and n2.read(place + "/kept") == "own\n"
-        sh(n2, "umount " + place)
+    use_by_hand(n2, own, place)
+    said = problems(n1)
+    assert "would not survive the loss of n1" in said and "another file system is mounted on " + place in said
+    done = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
+    assert done.code and "it would fail on n2" in done.err, done
+    assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
+    cluster.wait_service("service:s", owner="n1")
+    assert is_mounted(n2, place) and is_active(n2, "user")
+    sh(n2, "systemctl stop user; umount " + place)
     sh(n1, "clusvcadm -r s -m n2")
     assert n2.read("/var/my-data/rows") == "shared\n"
     assert "No problems" in problems(n1)
+
+
+def test_the_first_stop_of_a_filesystem_leaves_another_disk_alone(own, cluster):
+    n1, n2 = run_on_first(cluster, OCF_DISK)
+    use_by_hand(n2, own, "/var/my-data")
+    sh(n1, "ccs_tool maintenance on")
+    assert "in part" not in problems(n1)
+    sh(n1, "ccs_tool maintenance off --wait")
+    n2.run("systemctl", "restart", "rgmanager", timeout=120, check=True)
+    assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
+    assert is_mounted(n2, "/var/my-data") and is_active(n2, "user")
+
+
+def test_a_filesystem_is_unmounted_when_its_name_has_passed_to_another_device(own, cluster):
+    n1, _ = run_on_first(cluster, OCF_DISK)
+    sh(n1, "rm /var/disk; cp -a %s /var/disk; clusvcadm -d s" % own)
+    assert not is_mounted(n1, "/var/my-data")
+
+
+def test_a_filesystem_on_a_loop_device_is_the_resources_own(cluster):
+    n1, _ = run_on_first(cluster, OCF_DISK.replace("/>", ' options="loop"/>'))
+    assert "No problems" in problems(n1)
+    sh(n1, "clusvcadm -d s")
+    assert not is_mounted(n1, "/var/my-data")
+
+
+def test_a_filesystem_is_found_by_its_label(own, cluster):
+    n1, _ = run_on_first(cluster, OCF_DISK.replace("/var/disk", "LABEL=own%d" % os.getpid()))
+    assert sh(n1, "findmnt -no SOURCE /var/my-data").strip() == own
+
+
+@either_spelling
+def test_an_update_onto_another_disk_is_refused_and_one_onto_the_services_own_is_not(own, cluster, disk):
+    n1, n2 = run_on_first(cluster, disk.replace("my-data", "my-data/in"))
+    use_by_hand(n1, own, "/var/other")
+    done = put(n1, disk.replace("my-data", "other"))
+    said = " ".join((done.out + done.err).split())
+    assert done.code and "another file system is mounted on /var/other" in said and "in place of" in said, said
+    assert is_mounted(n1, "/var/my-data/in")
+    sh(n1, "systemctl stop user; umount /var/other")
+    sh(n2, "cp -a %s /var/own" % own)
+    for resource in disk, disk.replace("/var/disk", "/var/own"):
+        done = put(n1, resource)
+        assert done.code == 0 and "another file system" not in " ".join(done.out.split()), done
+        assert is_mounted(n1, "/var/my-data")
+
+
+def test_a_unit_before_the_mount_changes_nothing(own, cluster):
+    for node in cluster.lab.nodes:
+        node.write(UNITS + "first.service", SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    n1, n2 = run_on_first(cluster, '<systemd name="first" unit="first">%s</systemd>' % DISK)
+    use_by_hand(n2, own, "/var/my-data")
+    done = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
+    assert done.code and "another file system is mounted" in " ".join(done.err.split()), done

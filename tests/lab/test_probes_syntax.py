@@ -5,7 +5,7 @@ import os
 import pytest
 from hawserlab import lab_conf
 from hawserlab.lab_agents import sh
-from test_probes import DISK, IP, NGINX, booted_pair, problems  # noqa: F401
+from test_probes import DISK, IP, NGINX, SLEEPER, UNITS, booted_pair, problems, put  # noqa: F401
 from test_probes_owner import run_on_first
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
@@ -20,7 +20,6 @@ OF_NGINX = ("/etc/nginx/conf.d/x.conf",
              "limit_req zone=api burst=5; limit_req_zone $host zone=b:1m rate=1r/s;": "the undefined zone api",
              "limit_req burst=5 zone=b; limit_req_zone $host zone=a_b:1m rate=1r/s;": "the undefined zone b",
              "server { location / { proxy_pass http://no-backend; } }": "{}:1",
-             "server { listen 192.0.2.1:81; }": "its address 192.0.2.1",
              "proxy_cache_path /var/cache/site/pages keys_zone=a:1m;": "/var/cache/site"},
             [TLS % "/var/my-data/x.pem", TLS % "/var/link/x.pem", "access_log /var/my-data/logs/log;",
              "include /var/my-data/*.conf; access_log /var/log/nginx/x of_the_disk;", "include /run/made/x.conf;",
@@ -31,8 +30,7 @@ OF_NGINX = ("/etc/nginx/conf.d/x.conf",
              "server { listen %s:81; access_log /var/log/nginx/unmade; }" % lab_conf.VIP])
 OF_APACHE = ("/etc/apache2/conf-enabled/x.conf",
              {"secret": "{}:1", "\n<VirtualHost *:80>": "{}:2", SSL + "SSLCertificateFile /etc/x.pem": "{}:3",
-              "ErrorLog /var/log/site/log": "/var/log/site/", "<Location />\nRequire none\n</Location>": "{}:2",
-              "Listen 192.0.2.1:81": "its address 192.0.2.1"},
+              "ErrorLog /var/log/site/log": "/var/log/site/", "<Location />\nRequire none\n</Location>": "{}:2"},
              [SSL + "SSLCertificateFile /var/link/x.pem", "ErrorLog /var/my-data/logs/log",
               "DocumentRoot /var/my-data/www", "IncludeOptional /var/my-data/*.load\nSSLEngine off",
               "ErrorLog ${LOGS}/log", "Listen %s:81" % lab_conf.VIP, "<IfDefine X>\nListen 192.0.2.1:81\n</IfDefine>"])
@@ -67,9 +65,11 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bnid :81\n")
     assert "refuses its configuration: see /etc/haproxy/haproxy.cfg:2" in problems(n2)
     sh(n1, "mkdir /etc/empty")
-    for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a", "bind 192.0.2.1:82":
+    for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
         n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
         assert "refuses its configuration" in problems(n2), line
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 192.0.2.1:81\n")
+    assert "would listen on 192.0.2.1" in problems(n2)
     sh(n1, "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
     assert "No problems" in problems(n2)
     sh(n1, "echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind; mkdir /run/filled")
@@ -89,3 +89,26 @@ def test_what_a_unit_provides_raises_no_alarm(cluster):
     sh(n2, "mkdir -p /etc/systemd/system/nginx.service.d")
     n2.write("/etc/systemd/system/nginx.service.d/x.conf", "[Service]\nLogsDirectory=shop\n")
     assert "No problems" in problems(n1)
+
+
+def test_the_address_of_another_node_is_a_problem_unless_a_unit_may_bring_it(cluster):
+    n1, n2 = run_on_first(cluster, IP + NGINX)
+    sh(n2, "rm /etc/nginx/sites-enabled/default")
+    n2.write(OF_NGINX[0], "server { listen 192.0.2.1:80; } server { }")
+    assert "No problems" in problems(n1)
+    for place in "192.0.2.1:81", "192.0.2.1":
+        n2.write(OF_NGINX[0], "server { listen %s; }" % place)
+        assert "would listen on 192.0.2.1" in problems(n1), place
+    done = n1.run("clusvcadm", "-r", "s", "-m", "n2", timeout=90)
+    assert done.code and "would listen on" in " ".join(done.err.split()), done
+    for node in n1, n2:
+        node.write(UNITS + "tunnel.service", SLEEPER)
+        sh(node, "systemctl daemon-reload")
+    assert put(n1, IP + '<systemd name="tunnel" unit="tunnel"/>' + NGINX).code == 0
+    assert "No problems" in problems(n1)
+
+
+def test_apache_is_checked_for_a_foreign_address(cluster):
+    n1, n2 = run_on_first(cluster, IP + '<apache name="web"/>')
+    n2.write(OF_APACHE[0], "Listen 192.0.2.1:81")
+    assert "would listen on 192.0.2.1" in problems(n1)

@@ -97,18 +97,23 @@ static bool same_name(const char *a, const char *b)
 	return !strcmp(x, y);
 }
 
+static bool on_loop_device(const struct resource *r, const struct mount_entry *e)
+{
+	char path[64], image[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/loop/backing_file", major(e->dev), minor(e->dev));
+	read_text(path, image, sizeof(image));
+	image[strcspn(image, "\n")] = '\0';
+	return same_file(image, &r->st);
+}
+
 /* Does the mount show the resource's block device or image file? */
 static bool on_device(const struct resource *r, const struct mount_entry *e)
 {
-	char path[64], image[PATH_MAX];
 	struct stat st;
 
-	if (S_ISREG(r->st.st_mode)) {
-		snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/loop/backing_file", major(e->dev), minor(e->dev));
-		read_text(path, image, sizeof(image));
-		image[strcspn(image, "\n")] = '\0';
-		return same_file(image, &r->st);
-	}
+	if (S_ISREG(r->st.st_mode))
+		return on_loop_device(r, e);
 	if (!S_ISBLK(r->st.st_mode))
 		return false;
 	if (major(e->dev))
@@ -231,12 +236,18 @@ static int vacant(const struct resource *r)
 	return hides_no_mount(r) || (!device_is_shared() && not_mounted(r)) || hides_no_server(r);
 }
 
-/* The mount of a folder or an image shows the device that it lies on. */
+/* A mount that may be the resource's is no other disk: a stop that passes over it would let it be mounted twice. */
 static bool is_other_disk(const struct resource *r, const struct mount_entry *e)
 {
+	char device[64];
+
 	if (mount_is_recorded(r->record, e))
 		return false;
-	return S_ISBLK(r->st.st_mode) ? mount_is_other_disk(e, r->st.st_rdev) : !r->st.st_mode && mount_is_other_disk(e, 0);
+	if (S_ISBLK(r->st.st_mode))
+		return mount_is_other_disk(e, r->st.st_rdev) && !on_loop_device(r, e);
+	/* A missing source may be the renamed folder of a bind mount, or a disk that was lost under its mount. */
+	snprintf(device, sizeof(device), "/sys/dev/block/%u:%u", major(e->dev), minor(e->dev));
+	return !r->st.st_mode && mount_is_other_disk(e, 0) && !strcmp(e->root, "/") && !access(device, F_OK);
 }
 
 static int mountable(const struct resource *r)

@@ -64,8 +64,27 @@ def test_a_filesystem_is_unmounted_when_its_name_has_passed_to_another_device(ow
 def test_a_filesystem_on_a_loop_device_is_the_resources_own(cluster):
     n1, _ = run_on_first(cluster, OCF_DISK.replace("/>", ' options="loop"/>'))
     assert "No problems" in problems(n1)
-    sh(n1, "clusvcadm -d s")
+    # An earlier release has left no record.
+    sh(n1, "rm /run/hawser-resources/*.ocf-mount; clusvcadm -d s")
     assert not is_mounted(n1, "/var/my-data")
+
+
+def test_a_bind_filesystem_is_unmounted_after_its_source_was_renamed(cluster):
+    n1, _ = run_on_first(cluster, DISK)
+    sh(n1, "mkdir /var/my-data/www /var/view")
+    view = ('<ocf name="view" type="Filesystem" device="/var/my-data/www" directory="/var/view" fstype="none" '
+            'options="bind"/>')
+    assert put(n1, DISK + view).code == 0 and is_mounted(n1, "/var/view")
+    sh(n1, "mv /var/my-data/www /var/my-data/old; clusvcadm -d s")
+    assert not is_mounted(n1, "/var/view")
+
+
+def test_another_disk_stays_where_the_services_device_is_absent(own, cluster):
+    n1, n2 = run_on_first(cluster, OCF_DISK)
+    use_by_hand(n2, own, "/var/my-data")
+    sh(n2, "rm /var/disk")
+    assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
+    assert is_mounted(n2, "/var/my-data") and is_active(n2, "user")
 
 
 def test_a_filesystem_is_found_by_its_label(own, cluster):

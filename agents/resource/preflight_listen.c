@@ -62,6 +62,31 @@ static void add(struct preflight_listen *l, unsigned long port, bool everywhere)
 	add_at(l, port, everywhere, (struct in_addr){ INADDR_ANY });
 }
 
+/* "[ADDRESS]:PORT"; nginx may leave out the port, and HAProxy the brackets. false: the place is no IPv6 address. */
+static bool add_place6(struct preflight_listen *l, const char *place)
+{
+	const char *end = *place == '[' ? strchr(++place, ']') : strrchr(place, ':');
+	char host[2 * INET6_ADDRSTRLEN];
+	struct in6_addr address;
+	unsigned long port;
+
+	if (!end)
+		return false;
+	snprintf(host, sizeof(host), "%.*s", (int)(end - place), place);
+	if (inet_pton(AF_INET6, host, &address) != 1)
+		return false;
+	end += *end == ']';
+	port = *end ? port_of(end + 1) : 80;
+	for (unsigned i = 0; i < l->n6; i++)
+		if (l->ports6[i].number == port && IN6_ARE_ADDR_EQUAL(&l->ports6[i].address, &address))
+			return true;
+	if (port && l->n6 < PREFLIGHT_MAX_PORTS && !IN6_IS_ADDR_V4MAPPED(&address)) {
+		l->ports6[l->n6].number = (uint16_t)port;
+		l->ports6[l->n6++].address = address;
+	}
+	return true;
+}
+
 /* [ADDRESS:]PORT, or only the address for port 80 of nginx */
 static void add_place(struct scan *s, const char *place, const char *options)
 {
@@ -69,7 +94,9 @@ static void add_place(struct scan *s, const char *place, const char *options)
 	struct in_addr address = { INADDR_ANY };
 	char host[2 * INET_ADDRSTRLEN];
 
-	if (strpbrk(place, "[@") || strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
+	if (strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
+		return;
+	if (add_place6(s->ret, place) || strpbrk(place, "[@"))
 		return;
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(place, ":"), place);
 	if ((inet_pton(AF_INET, host, &address) == 1 || *host == '*') && !colon)

@@ -128,11 +128,10 @@ static void check_zones(struct scan *s)
 }
 
 /* The kernel knows about ip_nonlocal_bind and local routes. No server can miss the UDP port that it picks. */
-static bool can_bind(struct in_addr address)
+static bool can_bind(int family, const void *place, socklen_t size)
 {
-	const struct sockaddr_in place = { .sin_family = AF_INET, .sin_addr = address };
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	bool can = fd < 0 || bind(fd, (const struct sockaddr *)&place, sizeof(place)) == 0 || errno != EADDRNOTAVAIL;
+	int fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	bool can = fd < 0 || bind(fd, (const struct sockaddr *)place, size) == 0 || errno != EADDRNOTAVAIL;
 
 	if (fd >= 0)
 		close(fd);
@@ -170,6 +169,14 @@ static bool needs_address(const struct preflight_listen *l, unsigned at)
 	return l->ports[at].address.s_addr != INADDR_ANY;
 }
 
+static bool needs_address6(const struct preflight_listen *l, unsigned at)
+{
+	for (unsigned i = 0; i < l->n6; i++)
+		if (IN6_IS_ADDR_UNSPECIFIED(&l->ports6[i].address) && l->ports6[i].number == l->ports6[at].number)
+			return false;
+	return true;
+}
+
 /* No server's test binds its addresses. A file that was copied from another node often names that node's. */
 static bool find_foreign_address(const struct scan *s, const char *file, char ret[CLU_PREFLIGHT_DETAIL_MAX])
 {
@@ -178,10 +185,20 @@ static bool find_foreign_address(const struct scan *s, const char *file, char re
 	if (s->may_bind_any || s->lacks_listen || s->conf.incomplete)
 		return false;
 	preflight_listen_read(s->format->server, file, "", &l);
-	for (unsigned i = 0; i < l.n && l.n < PREFLIGHT_MAX_PORTS; i++)
-		if (needs_address(&l, i) && !can_bind(l.ports[i].address) &&
-			!preflight_may_float(inet_ntop(AF_INET, &l.ports[i].address, ret, CLU_PREFLIGHT_DETAIL_MAX)))
+	for (unsigned i = 0; i < l.n && l.n < PREFLIGHT_MAX_PORTS; i++) {
+		const struct sockaddr_in place = { .sin_family = AF_INET, .sin_addr = l.ports[i].address };
+
+		if (needs_address(&l, i) && !can_bind(AF_INET, &place, sizeof(place)) &&
+			!preflight_may_float(inet_ntop(AF_INET, &place.sin_addr, ret, CLU_PREFLIGHT_DETAIL_MAX)))
 			return true;
+	}
+	for (unsigned i = 0; i < l.n6 && l.n6 < PREFLIGHT_MAX_PORTS; i++) {
+		const struct sockaddr_in6 place = { .sin6_family = AF_INET6, .sin6_addr = l.ports6[i].address };
+
+		if (needs_address6(&l, i) && !can_bind(AF_INET6, &place, sizeof(place)) &&
+			!preflight_may_float(inet_ntop(AF_INET6, &place.sin6_addr, ret, CLU_PREFLIGHT_DETAIL_MAX)))
+			return true;
+	}
 	return false;
 }
 

@@ -68,6 +68,8 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
         n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
         assert "refuses its configuration" in problems(n2), line
+    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 2001:db8::1:81\n")
+    assert "would listen on 2001:db8::1," in problems(n2)
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 192.0.2.1:81\n")
     assert "would listen on 192.0.2.1" in problems(n2)
     sh(n1, "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
@@ -112,3 +114,17 @@ def test_apache_is_checked_for_a_foreign_address(cluster):
     n1, n2 = run_on_first(cluster, IP + '<apache name="web"/>')
     n2.write(OF_APACHE[0], "Listen 192.0.2.1:81")
     assert "would listen on 192.0.2.1" in problems(n1)
+
+
+def test_an_ipv6_address_must_be_the_nodes_or_a_services(cluster):
+    for node in cluster.lab.nodes:
+        sh(node, "ip address add fd00:7::%s/64 dev eth0" % node.name[1:])
+    n1, n2 = run_on_first(cluster, '<ip address="fd00:7::50" sleeptime="0"/>' + NGINX)
+    for place in "[fd00:7::1]:81", "[fd00:7::1]", "81; listen [fd00:7::1]:81":
+        n2.write(OF_NGINX[0], "server { listen %s; }" % place)
+        sh(n2, "rm -f /etc/nginx/sites-enabled/default")
+        assert "would listen on fd00:7::1," in problems(n1), place
+    n2.write(OF_NGINX[0], "server { listen [fd00:7::2]:81; listen [FD00:7:0::50]:81; listen [::1]:81; "
+             "listen [fd00:7::1]:82; listen [::]:82; }")
+    assert "No problems" in problems(n1)
+    sh(n1, "clusvcadm -r s -m n2")

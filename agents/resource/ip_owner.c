@@ -7,17 +7,10 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* As in agent_shell.sh. */
-const char *resource_run_folder(void)
-{
-	const char *given = getenv("HAWSER_RESOURCE_RUN");
-
-	return given && *given ? given : "/run/hawser-resources";
-}
+#include "resource_run.h"
 
 static const char *record_of(const struct hwip_addr *a, char ret[PATH_MAX])
 {

@@ -12,6 +12,4 @@ bool ip_belongs_to_node(struct hwip *h, const struct hwip_addr *a);
 int ip_record_floating(const struct hwip_addr *a);
 int ip_forget_floating(const struct hwip_addr *a);
 
-const char *resource_run_folder(void); /* in which the agents keep their records */
-
 #endif

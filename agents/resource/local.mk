@@ -18,7 +18,7 @@ tests_unit_agents_test_ip_netlink_LDADD = libhwip.la $(NL_LIBS) $(CMOCKA_LIBS)
 
 resourceagent_PROGRAMS += agents/resource/ip
 agents_resource_ip_SOURCES = agents/resource/ip_agent.c agents/resource/ip_metadata.h agents/resource/ip_metadata.c \
-	agents/resource/ip_owner.h agents/resource/ip_owner.c \
+	agents/resource/ip_owner.h agents/resource/ip_owner.c agents/resource/resource_run.h \
 	agents/resource/ip_params.h agents/resource/ip_params.c lib/base/clu_stdout.h lib/base/clu_stdout.c
 agents_resource_ip_CFLAGS = $(AM_CFLAGS)
 agents_resource_ip_LDADD = libhwip.la $(NL_LIBS)
@@ -61,7 +61,8 @@ agents/resource/hawser-postgres agents/resource/drbd-fence-peer: Makefile
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c lib/base/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c \
-	agents/resource/mount_hidden.h agents/resource/mount_hidden.c agents/resource/mount_record.h agents/resource/mount_record.c
+	agents/resource/mount_hidden.h agents/resource/mount_hidden.c agents/resource/mount_record.h agents/resource/mount_record.c \
+	agents/resource/mount_source.h agents/resource/mount_source.c
 hawser_mounts_CFLAGS = $(AM_CFLAGS)
 hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
@@ -72,6 +73,7 @@ hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/pre
 	agents/resource/server_conf.h agents/resource/server_conf.c \
 	agents/resource/preflight_readers.h agents/resource/preflight_readers.c agents/resource/mount_readers.c \
 	agents/resource/mount_programs.h agents/resource/mount_programs.c agents/resource/mount_record.c \
+	agents/resource/mount_source.c \
 	agents/resource/preflight_listing.h agents/resource/preflight_listing.c \
 	agents/resource/preflight_volumes.h agents/resource/preflight_volumes.c \
 	agents/resource/preflight_routers.h agents/resource/preflight_routers.c \

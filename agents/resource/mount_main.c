@@ -44,6 +44,7 @@
 #include "mount_foreign.h"
 #include "mount_hidden.h"
 #include "mount_record.h"
+#include "mount_source.h"
 #include "mount_table.h"
 #include "mount_users.h"
 
@@ -110,16 +111,9 @@ static bool on_loop_device(const struct resource *r, const struct mount_entry *e
 /* Does the mount show the resource's block device or image file? */
 static bool on_device(const struct resource *r, const struct mount_entry *e)
 {
-	struct stat st;
-
 	if (S_ISREG(r->st.st_mode))
 		return on_loop_device(r, e);
-	if (!S_ISBLK(r->st.st_mode))
-		return false;
-	if (major(e->dev))
-		return e->dev == r->st.st_rdev;
-	/* btrfs shows an anonymous device number. */
-	return !strncmp(e->source, "/dev/", 5) && !stat(e->source, &st) && S_ISBLK(st.st_mode) && st.st_rdev == r->st.st_rdev;
+	return S_ISBLK(r->st.st_mode) && mount_shows_device(e, r->st.st_rdev);
 }
 
 /* e is a mount on the resource's folder. */
@@ -239,15 +233,11 @@ static int vacant(const struct resource *r)
 /* A mount that may be the resource's is no other disk: a stop that passes over it would let it be mounted twice. */
 static bool is_other_disk(const struct resource *r, const struct mount_entry *e)
 {
-	char device[64];
-
-	if (mount_is_recorded(r->record, e))
+	if (mount_may_be_recorded(r->record, e))
 		return false;
 	if (S_ISBLK(r->st.st_mode))
-		return mount_is_other_disk(e, r->st.st_rdev) && !on_loop_device(r, e);
-	/* A missing source may be the renamed folder of a bind mount, or a disk that was lost under its mount. */
-	snprintf(device, sizeof(device), "/sys/dev/block/%u:%u", major(e->dev), minor(e->dev));
-	return !r->st.st_mode && mount_is_other_disk(e, 0) && !strcmp(e->root, "/") && !access(device, F_OK);
+		return mount_is_other_disk(e, r->source, r->st.st_rdev) && !on_loop_device(r, e);
+	return !r->st.st_mode && mount_is_other_disk(e, r->source, 0);
 }
 
 static int mountable(const struct resource *r)
@@ -271,12 +261,15 @@ static int adopt(const struct resource *r)
 	return 0;
 }
 
-/* The resource's own disk may lie under another. Then a stop is not done until that one is unmounted too. */
+/*
+ * The resource's own disk may lie under another. Then a stop is not done until that one is unmounted too.
+ * A mount in doubt gets no record, which would outlast the doubt.
+ */
 static int foreign(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
 
-	if (!top || !is_other_disk(r, top))
+	if (!top || is_own(r, top) || (r->st.st_mode && on_loop_device(r, top)))
 		return adopt(r);
 	for (const struct mount_entry *e = r->table.entries; e < r->table.entries + r->table.n; e++)
 		if (!strcmp(e->dir, r->dir) && !is_other_disk(r, e))

@@ -14,13 +14,14 @@
 
 #include "clu_capture.h"
 #include "clu_udev.h"
-#include "ip_owner.h"
 #include "mount_hidden.h"
 #include "mount_record.h"
+#include "mount_source.h"
 #include "mount_table.h"
 #include "preflight_path.h"
 #include "preflight_readers.h"
 #include "preflight_restarts.h"
+#include "resource_run.h"
 
 #define DEADLINE_S 10
 #define INITIAL_PID_NAMESPACE 0xEFFFFFFCu
@@ -193,8 +194,7 @@ enum clu_answer preflight_idle_device(const char *const *arguments, uint32_t *mi
 		(!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
 		return CLU_A_UNKNOWN;
 	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++) {
-		/* The mounts of Btrfs have numbers of their own. */
-		if (e->dev != number && (strcmp(e->type, "btrfs") != 0 || device_number(e->source) != number))
+		if (!mount_shows_device(e, number))
 			continue;
 		if (only_writers && !is_writable(e))
 			continue;
@@ -255,7 +255,7 @@ static bool is_other_source(const struct mount_entry *e, const char *source)
 
 	if (!number && *source == '/' && source[1] != '/' && preflight_file(source, path) != CLU_A_MISSING)
 		return false;
-	return mount_is_other_disk(e, number);
+	return mount_is_other_disk(e, source, number);
 }
 
 static bool is_of_resource(const struct mount_entry *e)

@@ -110,13 +110,6 @@ const struct mount_entry *mount_table_top(const struct mount_table *t, const cha
 	return NULL;
 }
 
-bool mount_is_other_disk(const struct mount_entry *e, dev_t device)
-{
-	if (major(e->dev))
-		return e->dev != device;
-	return device && (!strcmp(e->type, "tmpfs") || !strcmp(e->type, "cifs") || !strncmp(e->type, "nfs", strlen("nfs")));
-}
-
 bool mount_path_below(const char *path, const char *dir)
 {
 	size_t n = strlen(dir);

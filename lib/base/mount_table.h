@@ -29,12 +29,6 @@ void mount_table_free(struct mount_table *t);
 /* The uppermost mount on dir, or NULL. */
 const struct mount_entry *mount_table_top(const struct mount_table *t, const char *dir);
 
-/*
- * Does the mount certainly show something else than this block device? 0 stands for a source that is no file: a share, or an
- * absent disk. Btrfs and FUSE do not show their device, so they may be any source.
- */
-bool mount_is_other_disk(const struct mount_entry *e, dev_t device);
-
 /* Is path inside dir, and not dir itself? */
 bool mount_path_below(const char *path, const char *dir);
 

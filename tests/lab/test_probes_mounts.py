@@ -3,7 +3,7 @@
 import os
 
 import pytest
-from hawserlab import lab_disk
+from hawserlab import lab_cluster, lab_disk
 from hawserlab.lab_agents import is_mounted, sh
 from test_probes import DISK, SLEEPER, UNITS, booted_pair, is_active, problems, put  # noqa: F401
 from test_probes_owner import run_on_first
@@ -85,6 +85,43 @@ def test_another_disk_stays_where_the_services_device_is_absent(own, cluster):
     sh(n2, "rm /var/disk")
     assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
     assert is_mounted(n2, "/var/my-data") and is_active(n2, "user")
+
+
+@pytest.mark.parametrize("device", ["/var/disk", "/dev/absent"])
+@pytest.mark.parametrize("mount", ["-t btrfs /var/own", "-t ramfs none"], ids=["btrfs", "ramfs"])
+def test_a_mount_without_a_device_number_is_another_disk(own, cluster, mount, device):
+    n1, n2 = cluster.lab.nodes
+    sh(n1, "[ -e {0} ] || cp -a /var/disk {0}".format(device))
+    run_on_first(cluster, OCF_DISK.replace("/var/disk", device))
+    sh(n2, "cp -a %s /var/own; mkfs.btrfs -qf /var/own; mount %s /var/my-data" % (own, mount))
+    assert "another file system is mounted on /var/my-data" in problems(n1)
+    assert n1.run("clusvcadm", "-r", "s", "-m", "n2", "--force", timeout=90).code
+    cluster.wait_service("service:s", owner="n1")
+    assert is_mounted(n2, "/var/my-data")
+
+
+def test_a_btrfs_is_the_resources_own_on_any_of_its_devices(own, cluster):
+    n1, _ = cluster.lab.nodes
+    sh(n1, "cp -a %s /var/own; mkfs.btrfs -qf /var/own /var/disk" % own)
+    run_on_first(cluster, OCF_DISK.replace("ext4", "btrfs"))
+    assert "disk" not in sh(n1, "findmnt -no SOURCE /var/my-data")
+    sh(n1, "rm /run/hawser-resources/*.ocf-mount; clusvcadm -d s")
+    assert not is_mounted(n1, "/var/my-data")
+
+
+def test_a_btrfs_is_unmounted_after_its_device_was_taken_out(own, cluster):
+    n1, _ = cluster.lab.nodes
+    sh(n1, "cp -a %s /var/own; mkfs.btrfs -qf /var/disk" % own)
+    run_on_first(cluster, OCF_DISK.replace("ext4", "btrfs"))
+    sh(n1, "btrfs replace start -Bf 1 /var/own /var/my-data; clusvcadm -d s")
+    assert not is_mounted(n1, "/var/my-data")
+
+
+def test_a_mount_in_doubt_is_not_recorded_as_the_resources_own(cluster):
+    _, n2 = run_on_first(cluster, OCF_DISK)
+    sh(n2, "mkdir /var/folder; mount --bind /var/folder /var/my-data; mv /var/disk /var/away")
+    sh(n2, lab_cluster.STAGE + "/libexec/hawser/hawser-mounts foreign /var/disk /var/my-data /run/record")
+    assert n2.run("test", "-e", "/run/record").code
 
 
 def test_a_filesystem_is_found_by_its_label(own, cluster):

@@ -11,41 +11,23 @@
 #include <sys/sysmacros.h>
 
 #define RECORD_MAX (3 * PATH_MAX + 128)
-#define SOURCE_LINE 3
 
 static void describe(const struct mount_entry *e, char ret[RECORD_MAX])
 {
 	snprintf(ret, RECORD_MAX, "%u:%u\n%s\n%s\n%s\n%s\n", major(e->dev), minor(e->dev), e->type, e->source, e->root, e->dir);
 }
 
-static bool read_record(const char *record, char ret[RECORD_MAX])
+bool mount_is_recorded(const char *record, const struct mount_entry *e)
 {
+	char found[RECORD_MAX], expected[RECORD_MAX];
 	FILE *f = fopen(record, "re");
 
 	if (!f)
 		return false;
-	ret[fread(ret, 1, RECORD_MAX - 1, f)] = '\0';
+	found[fread(found, 1, sizeof(found) - 1, f)] = '\0';
 	fclose(f);
-	return true;
-}
-
-bool mount_is_recorded(const char *record, const struct mount_entry *e)
-{
-	char found[RECORD_MAX], expected[RECORD_MAX];
-
 	describe(e, expected);
-	return read_record(record, found) && !strcmp(found, expected);
-}
-
-bool mount_may_be_recorded(const char *record, const struct mount_entry *e)
-{
-	char found[RECORD_MAX], *rest = found;
-	struct mount_entry earlier = *e;
-
-	if (!strcmp(e->type, "btrfs") && read_record(record, found))
-		for (int line = 0; line < SOURCE_LINE && rest; line++)
-			earlier.source = strsep(&rest, "\n");
-	return mount_is_recorded(record, &earlier);
+	return !strcmp(found, expected);
 }
 
 int mount_write_record(const char *record, const struct mount_entry *e)

@@ -15,8 +15,6 @@
 #define MOUNT_RECORDS_ALL "*.{mount,ocf-mount}"
 
 bool mount_is_recorded(const char *record, const struct mount_entry *e);
-/* Btrfs shows another source after a device of it was replaced or lost. This ignores its source. */
-bool mount_may_be_recorded(const char *record, const struct mount_entry *e);
 int mount_write_record(const char *record, const struct mount_entry *e); /* 0 or a negative errno */
 bool mount_has_record(const char *folder, const char *names, const struct mount_entry *e);
 

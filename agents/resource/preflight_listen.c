@@ -96,7 +96,9 @@ static void add_place(struct scan *s, const char *place, const char *options)
 
 	if (strstr(options, "udp") || strstr(options, "quic") || strstr(options, "reuseport"))
 		return;
-	if (add_place6(s->ret, place) || strpbrk(place, "[@"))
+	if (!fnmatch("ipv6@*", place, 0))
+		add_place6(s->ret, place + strlen("ipv6@"));
+	if (strchr(place, '@') || add_place6(s->ret, place) || strchr(place, '['))
 		return;
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(place, ":"), place);
 	if ((inet_pton(AF_INET, host, &address) == 1 || *host == '*') && !colon)
@@ -117,6 +119,15 @@ static void web_statement(struct scan *s, const char *word, const char *value, c
 		server_conf_follow_web(&s->conf, word, value);
 }
 
+static void add_places(struct scan *s, const char *places, const char *options)
+{
+	char copy[PATH_MAX], *rest = copy;
+
+	snprintf(copy, sizeof(copy), "%s", places);
+	for (const char *place; (place = strsep(&rest, ","));)
+		add_place(s, place, options);
+}
+
 static void haproxy_statement(struct scan *s, const char *word, const char *value, const char *rest)
 {
 	if (is(word, ".if"))
@@ -124,7 +135,7 @@ static void haproxy_statement(struct scan *s, const char *word, const char *valu
 	else if (s->skipped)
 		s->skipped -= is(word, ".endif");
 	else if (is(word, "bind"))
-		add_place(s, value, rest);
+		add_places(s, value, rest);
 }
 
 static void postgres_statement(struct scan *s, const char *word, const char *value, const char *rest)

@@ -148,12 +148,12 @@ static bool frees_listener(const char *word, const char *rest)
 
 /*
  * nginx serves the addresses of a port through its wildcard socket, if it has one. preflight_listen_read() does not list those
- * with reuseport, or that of a server block without a listen.
+ * with reuseport or on the next line, or that of a server block without a listen.
  */
 static void note_wildcards(struct scan *s, const char *word, const char *value, const char *rest)
 {
 	if (!strcmp(word, "listen")) {
-		s->may_bind_any |= strstr(rest, "reuseport") != NULL;
+		s->may_bind_any |= !*value || strstr(rest, "reuseport");
 		s->lacks_listen = false;
 	} else if (!strcmp(word, "server") && !*value) {
 		s->may_bind_any |= s->lacks_listen;
@@ -161,25 +161,26 @@ static void note_wildcards(struct scan *s, const char *word, const char *value, 
 	}
 }
 
-static bool needs_address(const struct preflight_listen *l, unsigned at)
+static bool has_wildcard(const struct preflight_listen *l, unsigned at)
 {
 	for (unsigned i = 0; i < l->n; i++)
 		if (l->ports[i].everywhere && l->ports[i].number == l->ports[at].number)
-			return false;
-	return l->ports[at].address.s_addr != INADDR_ANY;
+			return true;
+	return false;
 }
 
-static bool needs_address6(const struct preflight_listen *l, unsigned at)
+static bool has_wildcard6(const struct preflight_listen *l, unsigned at)
 {
 	for (unsigned i = 0; i < l->n6; i++)
 		if (IN6_IS_ADDR_UNSPECIFIED(&l->ports6[i].address) && l->ports6[i].number == l->ports6[at].number)
-			return false;
-	return true;
+			return true;
+	return false;
 }
 
 /* No server's test binds its addresses. A file that was copied from another node often names that node's. */
 static bool find_foreign_address(const struct scan *s, const char *file, char ret[CLU_PREFLIGHT_DETAIL_MAX])
 {
+	const bool binds_each = !strcmp(s->format->server, "haproxy");
 	struct preflight_listen l;
 
 	if (s->may_bind_any || s->lacks_listen || s->conf.incomplete)
@@ -188,14 +189,14 @@ static bool find_foreign_address(const struct scan *s, const char *file, char re
 	for (unsigned i = 0; i < l.n && l.n < PREFLIGHT_MAX_PORTS; i++) {
 		const struct sockaddr_in place = { .sin_family = AF_INET, .sin_addr = l.ports[i].address };
 
-		if (needs_address(&l, i) && !can_bind(AF_INET, &place, sizeof(place)) &&
+		if ((binds_each || !has_wildcard(&l, i)) && !can_bind(AF_INET, &place, sizeof(place)) &&
 			!preflight_may_float(inet_ntop(AF_INET, &place.sin_addr, ret, CLU_PREFLIGHT_DETAIL_MAX)))
 			return true;
 	}
 	for (unsigned i = 0; i < l.n6 && l.n6 < PREFLIGHT_MAX_PORTS; i++) {
 		const struct sockaddr_in6 place = { .sin6_family = AF_INET6, .sin6_addr = l.ports6[i].address };
 
-		if (needs_address6(&l, i) && !can_bind(AF_INET6, &place, sizeof(place)) &&
+		if ((binds_each || !has_wildcard6(&l, i)) && !can_bind(AF_INET6, &place, sizeof(place)) &&
 			!preflight_may_float(inet_ntop(AF_INET6, &place.sin6_addr, ret, CLU_PREFLIGHT_DETAIL_MAX)))
 			return true;
 	}

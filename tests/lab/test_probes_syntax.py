@@ -68,8 +68,9 @@ def test_haproxy_is_tested_on_the_owner_too(cluster):
     for line in "bind :82 ssl crt /etc/empty/", "bind :82 ssl crt-list /etc/none", "listen a":
         n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind :81\n %s\n" % line)
         assert "refuses its configuration" in problems(n2), line
-    n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 2001:db8::1:81\n")
-    assert "would listen on 2001:db8::1," in problems(n2)
+    for place in "2001:db8::1:81", "ipv6@2001:db8::1:81", ":::81,2001:db8::1:81":
+        n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind %s\n" % place)
+        assert "would listen on 2001:db8::1," in problems(n2), place
     n1.write("/etc/haproxy/haproxy.cfg", "listen a\n bind 192.0.2.1:81\n")
     assert "would listen on 192.0.2.1" in problems(n2)
     sh(n1, "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
@@ -124,6 +125,8 @@ def test_an_ipv6_address_must_be_the_nodes_or_a_services(cluster):
         n2.write(OF_NGINX[0], "server { listen %s; }" % place)
         sh(n2, "rm -f /etc/nginx/sites-enabled/default")
         assert "would listen on fd00:7::1," in problems(n1), place
+    n2.write(OF_NGINX[0], "server { listen [fd00:7::1]:81; listen\n [::]:81; }")
+    assert "No problems" in problems(n1)
     n2.write(OF_NGINX[0], "server { listen [fd00:7::2]:81; listen [FD00:7:0::50]:81; listen [::1]:81; "
              "listen [fd00:7::1]:82; listen [::]:82; }")
     assert "No problems" in problems(n1)

@@ -100,9 +100,10 @@ static bool same_name(const char *a, const char *b)
 
 static bool on_loop_device(const struct resource *r, const struct mount_entry *e)
 {
+	const dev_t disk = mount_disk(e);
 	char path[64], image[PATH_MAX];
 
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/loop/backing_file", major(e->dev), minor(e->dev));
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/loop/backing_file", major(disk), minor(disk));
 	read_text(path, image, sizeof(image));
 	image[strcspn(image, "\n")] = '\0';
 	return same_file(image, &r->st);
@@ -233,11 +234,14 @@ static int vacant(const struct resource *r)
 /* A mount that may be the resource's is no other disk: a stop that passes over it would let it be mounted twice. */
 static bool is_other_disk(const struct resource *r, const struct mount_entry *e)
 {
-	if (mount_may_be_recorded(r->record, e))
+	if (mount_is_recorded(r->record, e))
 		return false;
 	if (S_ISBLK(r->st.st_mode))
 		return mount_is_other_disk(e, r->source, r->st.st_rdev) && !on_loop_device(r, e);
-	return !r->st.st_mode && mount_is_other_disk(e, r->source, 0);
+	if (!r->st.st_mode)
+		return mount_is_other_disk(e, r->source, 0);
+	/* A driver without a disk may take any file for its source. A hidden bind mount cannot be compared with its folder. */
+	return mount_disk(e) && !is_own(r, e) && (S_ISREG(r->st.st_mode) || e == mount_table_top(&r->table, r->dir));
 }
 
 static int mountable(const struct resource *r)

@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
 static bool matches(const char *pattern, const char *text)
 {
@@ -28,7 +27,7 @@ static bool sysfs_folder(dev_t device, char ret[PATH_MAX])
 }
 
 /* Btrfs and FUSE show an anonymous number, and the device by its name. Any other name may lead to a server that is down. */
-static dev_t disk_of(const struct mount_entry *e)
+dev_t mount_disk(const struct mount_entry *e)
 {
 	struct stat st;
 
@@ -39,30 +38,32 @@ static dev_t disk_of(const struct mount_entry *e)
 	return !stat(e->source, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
 }
 
-static bool in_same_btrfs(dev_t a, dev_t b)
+static bool btrfs_uuid(dev_t device, char ret[MOUNT_UUID_MAX])
 {
-	char first[PATH_MAX], second[PATH_MAX], path[2 * PATH_MAX];
-	glob_t members = { 0 };
-	bool same = false;
+	char folder[PATH_MAX], pattern[2 * PATH_MAX];
+	glob_t found = { 0 };
+	bool known;
 
-	if (!sysfs_folder(a, first) || !sysfs_folder(b, second))
+	if (!device || !sysfs_folder(device, folder))
 		return false;
-	snprintf(path, sizeof(path), "/sys/fs/btrfs/*/devices%s", strrchr(first, '/'));
-	if (!glob(path, 0, NULL, &members))
-		for (char **member = members.gl_pathv; *member && !same; member++) {
-			snprintf(path, sizeof(path), "%.*s%s", (int)(strrchr(*member, '/') - *member), *member,
-				strrchr(second, '/'));
-			same = !access(path, F_OK);
-		}
-	globfree(&members);
-	return same;
+	snprintf(pattern, sizeof(pattern), "/sys/fs/btrfs/*/devices%s", strrchr(folder, '/'));
+	known = !glob(pattern, 0, NULL, &found) && sscanf(found.gl_pathv[0], "/sys/fs/btrfs/%36[^/]", ret) == 1;
+	globfree(&found);
+	return known;
+}
+
+bool mount_btrfs_uuid(const struct mount_entry *e, char ret[MOUNT_UUID_MAX])
+{
+	return !strcmp(e->type, "btrfs") && btrfs_uuid(mount_disk(e), ret);
 }
 
 bool mount_shows_device(const struct mount_entry *e, dev_t device)
 {
-	const dev_t disk = disk_of(e);
+	char mounted[MOUNT_UUID_MAX], wanted[MOUNT_UUID_MAX];
 
-	return disk && (disk == device || (!strcmp(e->type, "btrfs") && in_same_btrfs(disk, device)));
+	if (device && mount_disk(e) == device)
+		return true;
+	return mount_btrfs_uuid(e, mounted) && btrfs_uuid(device, wanted) && !strcmp(mounted, wanted);
 }
 
 /* HOST:PATH and //HOST/NAME */
@@ -85,7 +86,7 @@ static bool needs_no_device(const struct mount_entry *e)
 
 bool mount_is_other_disk(const struct mount_entry *e, const char *source, dev_t device)
 {
-	const dev_t disk = disk_of(e);
+	const dev_t disk = mount_disk(e);
 	char folder[PATH_MAX];
 
 	if (!disk)

@@ -5,6 +5,14 @@
 
 #include "mount_table.h"
 
+#define MOUNT_UUID_MAX 37
+
+/* The block device that the mount shows, or 0. */
+dev_t mount_disk(const struct mount_entry *e);
+
+/* false: the mount is not of Btrfs, or the device that it shows is gone. */
+bool mount_btrfs_uuid(const struct mount_entry *e, char ret[MOUNT_UUID_MAX]);
+
 /* Is the mounted file system on this block device? One of Btrfs may be on several. */
 bool mount_shows_device(const struct mount_entry *e, dev_t device);
 

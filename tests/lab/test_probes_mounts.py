@@ -61,8 +61,10 @@ def test_a_filesystem_is_unmounted_when_its_name_has_passed_to_another_device(ow
     assert not is_mounted(n1, "/var/my-data")
 
 
-def test_a_filesystem_on_a_loop_device_is_the_resources_own(cluster):
-    n1, _ = run_on_first(cluster, OCF_DISK.replace("/>", ' options="loop"/>'))
+@pytest.mark.parametrize("fstype", ["ext4", "btrfs"])
+def test_a_filesystem_on_a_loop_device_is_the_resources_own(cluster, fstype):
+    sh(cluster.lab.nodes[0], "wipefs -qa /var/disk; mkfs.%s -q /var/disk" % fstype)
+    n1, _ = run_on_first(cluster, OCF_DISK.replace("ext4", fstype).replace("/>", ' options="loop"/>'))
     assert "No problems" in problems(n1)
     # An earlier release has left no record.
     sh(n1, "rm /run/hawser-resources/*.ocf-mount; clusvcadm -d s")
@@ -109,12 +111,32 @@ def test_a_btrfs_is_the_resources_own_on_any_of_its_devices(own, cluster):
     assert not is_mounted(n1, "/var/my-data")
 
 
-def test_a_btrfs_is_unmounted_after_its_device_was_taken_out(own, cluster):
+@either_spelling
+def test_a_btrfs_is_unmounted_after_its_device_was_replaced(own, cluster, disk):
     n1, _ = cluster.lab.nodes
     sh(n1, "cp -a %s /var/own; mkfs.btrfs -qf /var/disk" % own)
-    run_on_first(cluster, OCF_DISK.replace("ext4", "btrfs"))
+    run_on_first(cluster, disk.replace("ext4", "btrfs"))
     sh(n1, "btrfs replace start -Bf 1 /var/own /var/my-data; clusvcadm -d s")
     assert not is_mounted(n1, "/var/my-data")
+
+
+@either_spelling
+def test_a_btrfs_that_was_mounted_in_place_of_the_resources_own_stays(own, cluster, disk):
+    n1, _ = cluster.lab.nodes
+    sh(n1, "cp -a %s /var/own; mkfs.btrfs -qf /var/disk; mkfs.btrfs -qf /var/own" % own)
+    run_on_first(cluster, disk.replace("ext4", "btrfs"))
+    sh(n1, "clusvcadm -Z s; umount /var/my-data; mount /var/own /var/my-data; clusvcadm -U s; clusvcadm -d s")
+    assert is_mounted(n1, "/var/my-data")
+
+
+@pytest.mark.parametrize("source", ["/var/image", "/var/folder"])
+def test_a_disk_is_not_the_mount_of_an_image_or_a_folder(own, cluster, source):
+    n1, _ = cluster.lab.nodes
+    sh(n1, "mkdir /var/folder; mkfs.ext4 -q /var/image 8M; cp -a %s /var/own; mount /var/own /var/my-data" % own)
+    ask = [lab_cluster.STAGE + "/libexec/hawser/hawser-mounts", "foreign", source, "/var/my-data", "/run/record"]
+    assert n1.run(*ask).code == 3
+    sh(n1, "umount /var/my-data; mount %s %s /var/my-data" % ("--bind" if "folder" in source else "", source))
+    assert n1.run(*ask).code == 0
 
 
 def test_a_mount_in_doubt_is_not_recorded_as_the_resources_own(cluster):

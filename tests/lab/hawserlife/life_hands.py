@@ -8,6 +8,7 @@ from typing import Any
 from xml.etree.ElementTree import Element
 
 from hawserlab import lab_disk, lab_postgres
+from hawserlab.lab_conf import CLUSTER_CONF
 
 from . import life_commands, life_faults, life_file, life_kernel, life_packages, life_spellings, life_tasks
 from .life_admin import Admin, Leftover, Skipped, step
@@ -135,6 +136,13 @@ def take_snapshots(admin: Admin) -> None:
 @step
 def restore_snapshot(admin: Admin, role: str) -> None:
     """The node is switched off, and boots with the cluster's files and state of its first day."""
+    def bring_up_to_date() -> None:
+        # After a blackout no other node may run the cluster before this one has the key.
+        sources = [other for other in admin.running() + admin.awake(admin.site.members) if other is not node]
+        if node.read(CLUSTER_CONF) == old and admin.away() and sources:
+            admin.copy(sources[0], node, os.path.dirname(CLUSTER_CONF))
+            admin.type(node, "systemctl", "restart", life_tasks.TARGET)
+
     life_tasks.whole_cluster(admin)
     node = admin.member(role)
     if not os.path.exists(node.folder + "/snapshot"):
@@ -143,5 +151,6 @@ def restore_snapshot(admin: Admin, role: str) -> None:
     for folder in SNAPSHOT:
         lab_disk.run("find", node.disk + folder, "-mindepth", "1", "-delete")
         lab_disk.run("cp", "-a", node.folder + "/snapshot" + folder + "/.", node.disk + folder)
-    life_tasks.leave_outdated(admin, node, "an old snapshot is restored")
+    old = node.read(CLUSTER_CONF)
+    admin.forget(Leftover(node, "an old snapshot is restored", r"scp -rp|copy .*(key|cluster\.conf)", bring_up_to_date))
     admin.after(BOOT_SECONDS, lambda: life_faults.power_returns(node))

@@ -9,7 +9,7 @@ from hawserlab import lab_postgres, lab_release
 from hawserlab.lab_conf import CLUSTER_CONF
 
 from . import life_advice, life_commands, life_file, life_packages, life_spellings, life_updates
-from .life_admin import Admin, Leftover, Skipped, step, within
+from .life_admin import Admin, Skipped, step, within
 from .life_updates import change, editing, reviewed
 
 TARGET = "hawser.target"
@@ -123,19 +123,6 @@ def maintenance(admin: Admin, work: str) -> None:
                      "success without effect", "in maintenance mode the cluster started what was stopped by hand")
 
 
-def leave_outdated(admin: Admin, node: Any, what: str) -> None:
-    """NODE keeps its cluster.conf and keys until a tool advises to copy them there."""
-    def bring_up_to_date() -> None:
-        # After a blackout no other node may run the cluster before this one has the key.
-        sources = [other for other in admin.running() + admin.awake(admin.site.members) if other is not node]
-        if node.read(CLUSTER_CONF) == old and admin.away() and sources:
-            admin.copy(sources[0], node, os.path.dirname(CLUSTER_CONF))
-            admin.type(node, "systemctl", "restart", TARGET)
-
-    old = node.read(CLUSTER_CONF)
-    admin.forget(Leftover(node, what, r"scp -rp|copy .*(key|cluster\.conf)", bring_up_to_date))
-
-
 @step
 def change_key(admin: Admin, role: str | None = None) -> None:
     """The copy to the node ROLE is forgotten for a while."""
@@ -163,8 +150,6 @@ def change_key(admin: Admin, role: str | None = None) -> None:
         for other in admin.site.members:
             if other not in members and other is not forgotten:
                 admin.copy(node, other, os.path.dirname(CLUSTER_CONF))
-            elif other in members and key not in other.read(CLUSTER_CONF) and other.name in admin.away():
-                leave_outdated(admin, other, "the change of the key was missed")
         if awaits_restart and admin.quiet:
             admin.log("a tool advises: " + life_advice.RESTART_ALL)
             stop_nodes(admin, members)

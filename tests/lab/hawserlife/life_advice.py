@@ -99,8 +99,6 @@ class Advice:
         advised: list[Command] = []
         for node in admin.awake(admin.site.members):
             text = admin.shown(node)
-            if "runs with another key" in text and self.copy_key(node):
-                return True
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
             found = [command for command in commands_in(text, names) if "--why" not in command]
@@ -113,28 +111,6 @@ class Advice:
         # Advice that has gone and comes back is about a new situation, and needs a new walk.
         self.first_shown = {command: when for command, when in self.first_shown.items() if command in advised}
         return False
-
-    def copy_key(self, node: Any) -> bool:
-        """Types what `cman_tool check` on NODE prints for a peer with another key. True: something was typed."""
-        admin = self.admin
-        remedy = " ".join(r for text, r in (check_findings(admin, node) or {}).items() if "another key" in text)
-        found = re.search(r"(?:on (\S+): )?scp -rp root@([^:]+):/etc/cluster /etc/ && systemctl restart", remedy)
-        members = {member.name: member for member in admin.awake(admin.site.members)}
-        if not found or not {found[1] or node.name, found[2]} <= members.keys():
-            return False
-        target, source = members[found[1] or node.name], members[found[2]]
-        version = re.search(r"lists version (\d+) here", remedy)
-        if version and not re.search(r"(?m)^\W*%s\b" % version[1], admin.ask(node, "ccs_tool", "history").out):
-            target, source = source, target
-        command = ("scp", source.name, target.name)
-        if not self.is_due(command):
-            return False
-        self.note(command)
-        admin.log("a tool on %s advises: %s" % (node.name, remedy))
-        admin.copy(source, target, "/etc/cluster")
-        admin.read_conf(source)
-        admin.type(target, "systemctl", "restart", "hawser.target")
-        return True
 
     def awaiting_their_disk(self) -> list[Any]:
         """The services that run on, since the disk of an update would hide what they have written without it."""

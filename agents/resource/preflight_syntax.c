@@ -180,7 +180,7 @@ static bool has_wildcard6(const struct preflight_listen *l, unsigned at)
 /* No server's test binds its addresses. A file that was copied from another node often names that node's. */
 static bool find_foreign_address(const struct scan *s, const char *file, char ret[CLU_PREFLIGHT_DETAIL_MAX])
 {
-	const bool binds_each = !strcmp(s->format->server, "haproxy");
+	const bool binds_each = !strcmp(s->format->server, "haproxy") || !strcmp(s->format->server, "apache");
 	struct preflight_listen l;
 
 	if (s->may_bind_any || s->lacks_listen || s->conf.incomplete)

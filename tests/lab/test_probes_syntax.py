@@ -113,8 +113,9 @@ def test_the_address_of_another_node_is_a_problem_unless_a_unit_may_bring_it(clu
 
 def test_apache_is_checked_for_a_foreign_address(cluster):
     n1, n2 = run_on_first(cluster, IP + '<apache name="web"/>')
-    n2.write(OF_APACHE[0], "Listen 192.0.2.1:81")
-    assert "would listen on 192.0.2.1" in problems(n1)
+    for text in "Listen 192.0.2.1:81", "Listen 0.0.0.0:81\nListen 192.0.2.1:81":
+        n2.write(OF_APACHE[0], text)
+        assert "would listen on 192.0.2.1" in problems(n1), text
 
 
 def test_an_ipv6_address_must_be_the_nodes_or_a_services(cluster):

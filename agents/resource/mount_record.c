@@ -56,7 +56,10 @@ bool mount_is_recorded(const char *record, const struct mount_entry *e)
 
 	read_record(record, found);
 	describe(e, &d);
-	return has_source(found, &d) || (*d.by_uuid && strstr(found, d.by_uuid));
+	if (*d.by_uuid && strstr(found, d.by_uuid))
+		return true;
+	/* Another UUID under the same name is another file system. */
+	return has_source(found, &d) && (!*d.by_uuid || !found[strlen(d.by_source)]);
 }
 
 int mount_write_record(const char *record, const struct mount_entry *e)

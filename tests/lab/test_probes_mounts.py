@@ -129,6 +129,21 @@ def test_a_btrfs_that_was_mounted_in_place_of_the_resources_own_stays(own, clust
     assert is_mounted(n1, "/var/my-data")
 
 
+def test_another_btrfs_under_the_recorded_name_is_foreign(own, cluster):
+    n1, _ = cluster.lab.nodes
+    mount = "mkfs.btrfs -qf /var/own; mount /var/own /var/my-data"
+    ask = [lab_cluster.STAGE + "/libexec/hawser/hawser-mounts", "foreign", "/var/disk", "/var/my-data", "/run/record"]
+    sh(n1, "cp -a %s /var/own; %s" % (own, mount))
+    n1.run(ask[0], "record", *ask[2:], check=True)
+    assert n1.run(*ask).code == 0
+    first = n1.read("/run/record").partition("\n")[0]
+    sh(n1, "umount /var/my-data; " + mount)
+    # The kernel mostly gives the same anonymous number again.
+    number = sh(n1, "findmnt -rno MAJ:MIN /var/my-data").strip()
+    n1.write("/run/record", n1.read("/run/record").replace(first, number))
+    assert n1.run(*ask).code == 3
+
+
 @pytest.mark.parametrize("source", ["/var/image", "/var/folder"])
 def test_a_disk_is_not_the_mount_of_an_image_or_a_folder(own, cluster, source):
     n1, _ = cluster.lab.nodes

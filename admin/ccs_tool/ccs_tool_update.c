@@ -249,14 +249,17 @@ static void warn_of_changes(const struct update *u, const struct clu_conf *in_fo
 	ccs_diff_free(&d);
 }
 
-static void warn_of_lockout(const struct clu_conf *in_force, const struct clu_conf *new)
+/* After the update, since a member may leave during it. */
+static void warn_of_lockout(const struct clu_conf *former, const struct clu_buf *data)
 {
 	struct clu_buf text = CLU_BUF_INIT;
+	struct clu_conf *new = NULL;
 
-	if (ccs_changes_key(in_force, new))
+	if (clu_conf_parse(data->data, data->len, "cluster.conf", &new, &text) == 0 && ccs_changes_key(former, new))
 		ccs_lockout_text(new, ccs_tool_members(), &text);
 	if (text.len)
 		(void)ccs_fail("warning: %s", clu_buf_text(&text));
+	clu_conf_unref(new);
 	clu_buf_free(&text);
 }
 
@@ -279,7 +282,6 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 	if (r == 0 && !u->dry) {
 		ccs_tool_warn_of_quorum(&before, data);
 		warn_of_changes(u, in_force, new);
-		warn_of_lockout(in_force, new);
 	}
 	clu_conf_unref(new);
 	clu_buf_free(&errs);
@@ -309,6 +311,8 @@ static int spread(const struct update *u)
 	if (r == 0 && !u->dry)
 		r = ccs_tool_propose(data.data, data.len, u->file, NULL, 0,
 			(u->force ? CCS_FORCE : 0) | (u->wait ? CCS_WAIT : 0));
+	if ((r == 0 || r == CCS_UNCONFIRMED) && !u->dry && in_force)
+		warn_of_lockout(in_force, &data);
 	if (data.data)
 		explicit_bzero(data.data, data.len);
 	clu_buf_free(&data);

@@ -30,7 +30,7 @@ libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c c
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
 	cman/corosync/cman_ring.h cman/corosync/cman_ring.c cman/corosync/cman_in_force.h cman/corosync/cman_in_force.c
 libcmantake_la_SOURCES += cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots.c \
-	cman/corosync/cman_last.h cman/corosync/cman_last.c
+	cman/corosync/cman_last.h cman/corosync/cman_last.c cman/corosync/cman_common_key.h cman/corosync/cman_common_key.c
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS) -DHAWSER_PKGLIB_DIR='"$(pkglibdir)"'
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 

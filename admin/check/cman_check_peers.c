@@ -14,6 +14,7 @@
 
 #include "clu_release.h"
 #include "cman_check_install.h"
+#include "cman_common_key.h"
 #include "cman_key.h"
 #include "cman_peer.h"
 #include "cman_version.h"
@@ -83,6 +84,19 @@ static void check_key(const struct cman_plan *p, struct cman_findings *ret)
 	clu_buf_free(&errs);
 }
 
+/* Either node can then join the other (cman_common_key.h), so the one that serves need not stop. */
+static void advise_on_changed_key(const struct cman_plan *p, const char *peer, const char *theirs, uint64_t version,
+	struct cman_findings *ret)
+{
+	const char *own = p->nodes[p->own].name;
+	const bool is_newer_there = version > p->config_version;
+
+	cman_check_remedy(ret, "one of them has missed a change of the key; on %s: scp -p root@%s:%s %s; then restart hawser.target "
+			       "on the one that runs no services",
+		is_newer_there ? own : peer, is_newer_there ? peer : own, is_newer_there ? theirs : p->keyfile,
+		is_newer_there ? theirs : p->keyfile);
+}
+
 /* The node that has missed a change may be the one with quorum. And a higher version may be an unsent edit. */
 static void advise_on_key(const struct cman_plan *p, const char *peer, uint64_t version, struct cman_findings *ret)
 {
@@ -99,7 +113,9 @@ static void advise_on_key(const struct cman_plan *p, const char *peer, uint64_t 
 			command);
 }
 
-static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, struct cman_findings *ret)
+/* changed_key: the peer's key file, if the two have a key in common; else NULL. */
+static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, const char *changed_key,
+	struct cman_findings *ret)
 {
 	const char *name = p->nodes[i].name;
 	const struct cman_peer_facts *f = &peer->facts;
@@ -119,7 +135,10 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 	}
 	if (p->crypto && !peer->key_equal) {
 		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has another key than this node: they cannot talk", name);
-		advise_on_key(p, name, f->version, ret);
+		if (changed_key)
+			advise_on_changed_key(p, name, changed_key, f->version, ret);
+		else
+			advise_on_key(p, name, f->version, ret);
 		return;		/* nothing else that it says is to be believed */
 	}
 	if (p->crypto)
@@ -144,10 +163,11 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 			       (unsigned long long)p->config_version);
 }
 
-void cman_check_peers(const struct cman_plan *p, struct cman_findings *ret)
+void cman_check_peers(const struct cman_plan *p, bool running, struct cman_findings *ret)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
-	int r;
+	char key[PATH_MAX];
+	int r, holder;
 
 	if (cman_peer_key_denied(p)) {
 		cman_check_add(ret, "key", CMAN_UNSURE, "run this as root", "only root can read it, so the peers were not asked");
@@ -166,7 +186,14 @@ void cman_check_peers(const struct cman_plan *p, struct cman_findings *ret)
 			       strerror(-r));
 		return;
 	}
+	holder = cman_common_key_find(p, peers, key);
+	if (holder >= 0 && !running && cman_peer_best(p, peers) < 0 && cman_common_key_try(p, (unsigned)holder, key, peers) == 0) {
+		cman_check_add(ret, "key", CMAN_FINE, NULL, "%s runs with %s, which this node takes when it joins", p->nodes[holder].name,
+			key);
+		holder = -1;
+	}
 	for (unsigned i = 0; i < p->n_nodes; i++)
 		if (i != p->own)
-			check_peer(p, i, &peers[i], ret);
+			check_peer(p, i, &peers[i], holder >= 0 && peers[i].facts.version == peers[holder].facts.version ? key : NULL,
+				ret);
 }

@@ -228,8 +228,8 @@ static void keys(struct problems *p)
 		f = problem_add(p, PROBLEM_FAULT, "key-differs", ABOUT("node", name), "%s runs with another key than %s", name,
 			p->node);
 		problem_cause(f, "it answers, but the two cannot form a cluster");
-		problem_remedy(f, "copy the key and cluster.conf to the node with the lower config_version, else to the one that is "
-				  "left out, and restart hawser.target there; cman_tool check prints the command");
+		problem_remedy(f, "copy the key to the node that lacks it, and restart hawser.target on the one that is left out; "
+				  "cman_tool check prints the commands");
 	}
 }
 

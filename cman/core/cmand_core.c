@@ -37,7 +37,7 @@ static bool has_open_work(const struct cmand_core *c)
 {
 	for (unsigned i = 0; i < c->g.n; i++)
 		if (c->g.nodes[i].nodeid == c->nodeid)
-			return *c->g.nodes[i].why;
+			return *c->g.nodes[i].why || strstr(c->g.nodes[i].settings, CMAND_FORMER_KEY);
 	return false;
 }
 

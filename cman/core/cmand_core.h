@@ -79,6 +79,8 @@ enum cmand_links { CMAND_LINKS_FINE = 0, CMAND_LINKS_LEFT_OUT = 12 };
 #define CMAND_KEY_LINE "key "
 /* The line before it: this, and what corosync runs with as KEY=VALUE words. */
 #define CMAND_SETTINGS_LINE "settings "
+/* Among them while an absent node may have only the former key (cman_common_key.h). */
+#define CMAND_FORMER_KEY "former_key=yes"
 
 /* Exit code of "cman_apply qdevice": corosync has not read <qdevice> yet. */
 #define CMAND_QDEVICE_EARLY 2

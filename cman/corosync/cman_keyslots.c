@@ -60,6 +60,13 @@ int cman_keyslots_call(const char *command, char ret[CMAN_KEYSLOTS_LINE], struct
 	return 0;
 }
 
+bool cman_keyslots_is_pending(const char *fields)
+{
+	char pending = '0';
+
+	return sscanf(fields, "%*s %*s %c", &pending) == 1 && pending != '0';
+}
+
 bool cman_keyslots_is_loaded(struct clu_buf *why)
 {
 	char answer[CMAN_KEYSLOTS_LINE];

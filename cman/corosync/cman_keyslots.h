@@ -32,6 +32,9 @@ struct clu_buf;
  */
 int cman_keyslots_call(const char *command, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *errs);
 
+/* The fields of an answer say that two keys are loaded. */
+bool cman_keyslots_is_pending(const char *fields);
+
 /* false: the running corosync is certain to lack the library, and a sentence is appended. */
 bool cman_keyslots_is_loaded(struct clu_buf *why);
 

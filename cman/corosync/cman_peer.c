@@ -24,6 +24,7 @@
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_change.h"
+#include "cman_common_key.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
@@ -241,6 +242,15 @@ int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret)
 	return ask_for(plan, CMAN_PEER_WANTS_MORE, true, CMAN_PEER_WAIT_MS, ret);
 }
 
+int cman_peer_ask_with_key(const struct cman_plan *plan, const char *keyfile, struct cman_peer *ret)
+{
+	static struct cman_plan other;
+
+	other = *plan;
+	other.keyfile = keyfile;
+	return cman_peer_ask_at_join(&other, ret);
+}
+
 int cman_peer_ask_links(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
 {
 	return ask_for(plan, CMAN_PEER_WANTS_LINKS, true, wait_ms, ret);
@@ -407,17 +417,30 @@ static void choose_text(struct answering *a)
 	a->facts.text_len = a->text->len <= CMAN_PEER_TEXT_MAX ? (uint32_t)a->text->len : 0;
 }
 
+/* Who proves the common key gets the piece under that key. It is read each time, so that its deletion counts at once. */
+static size_t make_part(const struct answering *a, const unsigned char nonce[CMAN_PEER_NONCE], unsigned part, unsigned char *ret)
+{
+	size_t at = (size_t)(part - 1) * CMAN_PEER_PART, left = at < a->text->len ? a->text->len - at : 0, len;
+	struct clu_buf common = CLU_BUF_INIT;
+	const struct clu_buf *key = a->key;
+	char path[PATH_MAX];
+
+	if (a->plan->crypto && cman_common_key_differs(a->plan->keyfile, path) && clu_store_read(path, CMAN_KEY_MAX, &common) == 0 &&
+		cman_peer_is_proven(ret, clu_buf_text(&common), common.len))
+		key = &common;
+	len = cman_peer_pack_part(part, clu_buf_text(a->text) + (left ? at : 0), left < CMAN_PEER_PART ? left : CMAN_PEER_PART, nonce,
+		clu_buf_text(key), key->len, ret);
+	free_key(&common);
+	return len;
+}
+
 /* ret: the question, which the answer replaces. */
 static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PEER_NONCE], unsigned part, unsigned char *ret)
 {
-	size_t at = (size_t)(part - 1) * CMAN_PEER_PART, left;
 	int quorate = 0;
 
-	if (part) {
-		left = at < a->text->len ? a->text->len - at : 0;
-		return cman_peer_pack_part(part, clu_buf_text(a->text) + (left ? at : 0), left < CMAN_PEER_PART ? left : CMAN_PEER_PART,
-					   nonce, clu_buf_text(a->key), a->key->len, ret);
-	}
+	if (part)
+		return make_part(a, nonce, part, ret);
 	choose_text(a);
 	a->facts.tells_more = false;
 	if (cman_peer_wants(ret))

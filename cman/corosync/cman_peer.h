@@ -55,7 +55,9 @@ struct cman_peer {
 int cman_peer_ask(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 /* The same, but a machine that runs no cmand and says so is not waited for. */
 int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret);
-/* The same; `deaf` then lists the links that are down, as node id + (link + 1) * CMAN_PEER_LINK. Release 1.0.0 lists none. */
+/* As at a join, with another key file than that of the plan. */
+int cman_peer_ask_with_key(const struct cman_plan *plan, const char *keyfile, struct cman_peer *ret);
+/* As cman_peer_ask(); `deaf` then lists the links that are down, as node id + (link + 1) * CMAN_PEER_LINK. Release 1.0.0 lists none. */
 #define CMAN_PEER_LINK 65536u /* knet's node ids are below */
 int cman_peer_ask_links(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 /* The same; who is asked measures how late he is for some seconds more, and tells it when he is asked again. */

@@ -20,6 +20,7 @@
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_change.h"
+#include "cman_common_key.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
@@ -134,6 +135,8 @@ static int stage(const struct former *f, const struct cman_plan *plan, struct cl
 	if (r < 0)
 		cman_call_explain(r, lines);
 	else
+		r = cman_common_key_may_change(live, plan, clu_buf_text(&f->running), lines);
+	if (!r)
 		r = cman_stage_file(live, plan, clu_buf_text(&f->running), &next, lines);
 	if (!r)
 		r = cman_take_test(clu_buf_text(&next), lines);
@@ -262,8 +265,10 @@ int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_f
 	}
 	r = cman_doc_plan_running(info, conf, &plan, &text, &warns, lines);
 	/* Before the test of what is written: a key that comes later is noticed as a difference, and looked at again. */
-	if (!r && ret)
+	if (!r && ret) {
 		ret->key = mark_of_key(&plan);
+		ret->keyfile = plan.keyfile;
+	}
 	if (!r)
 		r = take_plan(info, &plan, &text, &version, lines);
 	cman_info_end_brief(version);

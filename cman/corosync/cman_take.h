@@ -18,6 +18,7 @@ enum cman_take {
 /* What a node tells the other members. */
 struct cman_take_facts {
 	uint64_t key;			/* the same on two nodes when corosync would read the same key there; 0 without encryption */
+	const char *keyfile;		/* its path; valid while `conf` is */
 	struct clu_buf settings;	/* KEY=VALUE words (cmand(8)) */
 };
 

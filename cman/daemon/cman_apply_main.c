@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "clu_stdout.h"
+#include "cman_common_key.h"
 #include "cman_doc.h"
 #include "cman_keyslots.h"
 #include "cman_leave.h"
@@ -89,6 +90,15 @@ static int step_keys(bool staged, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *
 	return r < 0 ? r : cman_keyslots_call(arm ? CMAN_KEYSLOTS_ARM : CMAN_KEYSLOTS_DISARM, ret, lines);
 }
 
+static void keep_common_key(const char *keyfile, struct clu_buf *settings, struct clu_buf *lines)
+{
+	char common[PATH_MAX];
+
+	cman_common_key_record(keyfile, lines);
+	if (cman_common_key_differs(keyfile, common))
+		clu_buf_str(settings, " " CMAND_FORMER_KEY);
+}
+
 static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
 {
 	char keys[CMAN_KEYSLOTS_LINE] = "";
@@ -99,6 +109,8 @@ static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
 		code = CMAND_LOOK_FAILED;
 	else if (facts.key)
 		clu_buf_printf(&facts.settings, " preload=%s", *keys ? "yes" : "no");
+	if (code == CMAND_LOOK_RUNNING && facts.key && !cman_keyslots_is_pending(keys))
+		keep_common_key(facts.keyfile, &facts.settings, lines);
 	clu_buf_printf(lines, CMAND_SETTINGS_LINE "%s\n", clu_buf_text(&facts.settings));
 	clu_buf_free(&facts.settings);
 	if (code != CMAND_LOOK_RUNNING && code != CMAND_LOOK_STAGED)

@@ -17,6 +17,7 @@
 #include "cman_boot.h"
 #include "cman_call.h"
 #include "cman_change.h"
+#include "cman_common_key.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
@@ -233,12 +234,27 @@ static bool has_former_address(const struct cman_plan *plan, const struct clu_bu
 	return true;
 }
 
+/* True: the plan now names the key of the running cluster, and `peers` has the answers under it. */
+static bool take_key(struct cman_plan *plan, struct cman_peer *peers)
+{
+	static char keyfile[PATH_MAX];
+	int node = cman_peer_best(plan, peers) >= 0 ? -1 : cman_common_key_find(plan, peers, keyfile);
+	int r = node < 0 ? -ENOENT : cman_common_key_try(plan, (unsigned)node, keyfile, peers);
+
+	if (r == -ENOKEY)
+		fprintf(stderr, "cman_tool: %s runs with the key %s, which is missing or different here: copy it with \"scp -p\", and "
+				"restart hawser.target\n", plan->nodes[node].name, keyfile);
+	if (r == 0)
+		plan->keyfile = keyfile;
+	return r == 0;
+}
+
 /*
  * A node that was away while nodes were added has a list without them. corosync would
  * start with it, hear some nodes and not others, and keep the whole cluster from forming a
  * ring. So a cluster that runs is asked first, and what it runs with is taken.
  */
-static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct clu_buf *errs)
+static int take_newer(struct cman_plan *plan, struct clu_buf *text, struct clu_buf *errs)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	struct clu_buf theirs = CLU_BUF_INIT;
@@ -248,6 +264,8 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 
 	if (plan->transport != CMAN_KNET || plan->n_nodes < 2 || cman_peer_ask_at_join(plan, peers) < 0)
 		return 0;
+	if (take_key(plan, peers))
+		clu_buf_free(text); /* it names another key */
 	r = check_releases(plan, peers, errs);
 	if (r < 0)
 		return r;

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A change of corosync's key loses no member, whichever packets are lost."""
+import contextlib
 import json
 import os
+import shutil
+import time
 
 import pytest
 from hawserlab import lab_ccsd, lab_cluster, lab_conf, wait_for
@@ -13,6 +16,8 @@ LONG = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="releas
 # Times with which the loss alone breaks neither a link nor the ring.
 TOTEM = ('<totem token="6000" token_retransmits_before_loss_const="120"><interface ringnumber="0" '
          'knet_ping_interval="200" knet_ping_timeout="6000" knet_pong_count="1"/></totem>')
+COMMON_KEY = "/var/lib/hawser/cmand.common_key"
+NO_COROSYNC = "table inet late { chain in { type filter hook input priority 0; udp dport 5405-5412 drop; }; }\n"
 
 
 def conf(count, version):
@@ -96,15 +101,16 @@ def test_a_corosync_without_the_library_is_reported():
         assert [status(node)["ring"] for node in nodes] == rings
 
 
-@pytest.mark.needs("fenced", "rgmanager")
-def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
-    """While it waits for its peer it has quorum alone. The copy must not be taken for an unsent edit."""
-    def pair_conf(version):
-        cman = '<cman two_node="1" expected_votes="1" keyfile="/etc/cluster/keys/%d.key"/>' % version
-        conf = lab_conf.cluster_conf(2, version=version, cman=cman, rm="")
-        # With a checked BMC, a node that boots alone would not wait for a peer that is off.
-        return conf.replace("<fence_daemon ", '<fence_daemon check_interval="0" ')
+def pair_conf(version):
+    cman = '<cman two_node="1" expected_votes="1" keyfile="/etc/cluster/keys/%d.key"/>' % version
+    conf = lab_conf.cluster_conf(2, version=version, cman=cman, rm="")
+    # With a checked BMC, a node that boots alone would not wait for a peer that is off.
+    return conf.replace("<fence_daemon ", '<fence_daemon check_interval="0" ')
 
+
+@contextlib.contextmanager
+def pair_without_n2():
+    """Both nodes have two keys, and have run with the first."""
     cluster = lab_cluster.make(2, pair_conf(1), boot_delay=0)
     with cluster.lab as lab:
         n1, n2 = lab.nodes
@@ -112,12 +118,98 @@ def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
             put_key(lab.nodes, version)
         cluster.start()
         wait_for(lambda: lab_ccsd.history(n2), "the history of version 1")
+        wait_common_key(lab.nodes, 1)
         n2.power_off()
         wait_for(lambda: "fenced" in cluster.said(n1, "fence_tool", "history"), "n2 to be fenced")
-        n1.write("/etc/cluster/new.conf", pair_conf(2))
-        done = n1.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
-        assert "locks out the absent n2" in done.err, done
-        wait_applied([n1], 2)
+        yield cluster
+
+
+def wait_common_key(nodes, version):
+    wait_for(lambda: all(node.read(COMMON_KEY) == "/etc/cluster/keys/%d.key\n" % version for node in nodes),
+             "the record of the common key")
+
+
+def change_alone(node):
+    node.write("/etc/cluster/new.conf", pair_conf(2))
+    done = node.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+    assert "locks out the absent n2" in done.err, done
+    wait_applied([node], 2)
+
+
+def remedies(node):
+    findings = json.loads(node.run("cman_tool", "check", "--json", timeout=60).out)["findings"]
+    return [f["remedy"] for f in findings if f["part"] == "key" and f["verdict"] == "fault"]
+
+
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_node_that_missed_the_change_joins_by_itself():
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        change_alone(n1)
+        cluster.lab.boot(n2)
+        cluster.wait_members(timeout=30)
+        wait_applied([n1, n2], 2)
+        wait_common_key([n1, n2], 2)
+        assert not n1.bmc.offs()
+
+
+@LONG
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_node_without_the_new_key_is_told_its_path():
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        key = "/etc/cluster/keys/2.key"
+        put_key([n1], 2)
+        change_alone(n1)
+        cluster.lab.boot(n2)
+        wait_for(lambda: "n1 runs with another key" in n2.run("clustat", "--problems").out, "the problem")
+        for node in n1, n2:
+            assert "on n2: scp -p root@n1:%s %s; then restart" % (key, key) in remedies(node)[0]
+        n2.write("/etc/hawser-lab/skip", "fenced fence_tool rgmanager")
+        n2.power_off()
+        cluster.lab.boot(n2)
+        wait_applied([n2], 1)
+        n2.run("cman_tool", "leave", "-w", timeout=30, check=True)
+        assert remedies(n2)
+        done = n2.run("cman_tool", "join", "-w", timeout=60)
+        assert "n1 runs with the key %s, which is missing or different here" % key in done.err, done
+        n2.run("cman_tool", "leave", "-w", timeout=30, check=True)
+        shutil.copy(n1.path(key), n2.path(key))
+        assert not remedies(n2)
+        n2.run("cman_tool", "join", "-w", timeout=60, check=True)
+        wait_applied([n1, n2], 2)
+
+
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_node_that_changed_the_key_alone_joins_the_one_that_serves():
+    """The nodes meet late: n1 has quorum before that, and must not change the key again."""
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        change_alone(n1)
+        n1.power_off()
+        cluster.lab.boot(n2)
+        wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
+        n2.run("fence_node", "n1", timeout=30, check=True)
+        cluster.wait_members(["n2"])
+        when = time.time()
+        n2.run("nft", "-f", "-", text=NO_COROSYNC, check=True)
+        cluster.lab.boot(n1)
+        wait_for(lambda: "the new key waits until it joins" in status(n1).get("config_why", ""), "n1 to wait")
+        n2.run("nft", "delete", "table", "inet", "late", check=True)
+        cluster.wait_members(timeout=30)
+        wait_for(lambda: lab_ccsd.version(n1) == lab_ccsd.version(n2), "one version")
+        wait_applied([n1, n2], int(lab_ccsd.version(n2)))
+        assert not n2.bmc.offs(when)
+
+
+@pytest.mark.needs("fenced", "rgmanager")
+def test_without_the_old_key_a_node_of_a_pair_joins_with_a_copy():
+    """While it waits for its peer it has quorum alone. The copy must not be taken for an unsent edit."""
+    with pair_without_n2() as cluster:
+        lab = cluster.lab
+        n1, n2 = lab.nodes
+        change_alone(n1)
+        n1.run("rm", "/etc/cluster/keys/1.key", check=True)
         lab.boot(n2)
         wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
         wait_for(lambda: "n1 runs with another key" in (said := n2.run("clustat", "--problems").out)

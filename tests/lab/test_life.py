@@ -50,6 +50,18 @@ round
 round
   then restore-snapshot @idle
 """
+# n2 is mostly fenced before it gets the new version, and then boots with the old key.
+MISSED_KEY = """cluster off_delay=5
+round
+  then change-key
+  +0.35 stall n2 6
+"""
+# n2 mostly takes the new key alone, and then loses the race to fence.
+LOST_KEY = """cluster links=1 token=1000 off_delay=0
+round
+  then change-key n1
+  +0.2 split 6 n1
+"""
 # A new service names the configuration file of a running nginx. It must be alone, so it starts on another node.
 SECOND_SERVER = """cluster nodes=3 quorum=majority links=1 db=script proxy=none web=%s
 round
@@ -72,6 +84,8 @@ def passes(name, *argv):
     pytest.param(WATCHDOGS, "is dark", id="watchdogs", marks=LONG),
     pytest.param(SECOND_SERVER % ("ocf", NGINX), "ccs_tool update", id="nginx-beside-ocf", marks=LONG),
     pytest.param(SECOND_SERVER % ("native", OCF_NGINX), "ccs_tool update", id="ocf-beside-nginx", marks=LONG),
+    pytest.param(MISSED_KEY, "n2 stands still", id="missed-key", marks=LONG),
+    pytest.param(LOST_KEY, "do not hear each other", id="lost-key", marks=LONG),
     pytest.param(OCF, "an old snapshot is restored", id="ocf", marks=LONG)])
 def test_a_short_life_has_no_fault(story, event, tmp_path, request):
     (tmp_path / "story").write_text(story)

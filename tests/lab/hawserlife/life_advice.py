@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the tools show, and the commands that they advise."""
+import os
 import re
 import time
 from typing import Any, Iterable
@@ -99,6 +100,8 @@ class Advice:
         advised: list[Command] = []
         for node in admin.awake(admin.site.members):
             text = admin.shown(node)
+            if "runs with another key" in text and self.bring_key(node):
+                return True
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
             found = [command for command in commands_in(text, names) if "--why" not in command]
@@ -111,6 +114,24 @@ class Advice:
         # Advice that has gone and comes back is about a new situation, and needs a new walk.
         self.first_shown = {command: when for command, when in self.first_shown.items() if command in advised}
         return False
+
+    def bring_key(self, node: Any) -> bool:
+        """Types the remedy for a missed change of the key. It restarts no node that serves. True: it was typed."""
+        admin = self.admin
+        remedy = " ".join((check_findings(admin, node) or {}).values())
+        found = re.search(r"on (\S+): scp -p root@([^:]+):(\S+) \S+; then restart hawser.target on the one", remedy)
+        members = {member.name: member for member in admin.awake(admin.site.members)}
+        if not found or not {found[1], found[2]} <= members.keys():
+            return False
+        idle = [members[name] for name in (found[1], found[2]) if not admin.serves(name)]
+        idle.sort(key=lambda member: sum(self.sees(member, other) for other in members.values()))
+        if not idle or not self.is_due(command := ("scp", found[2], found[1])):
+            return False
+        self.note(command)
+        admin.log("a tool on %s advises: %s" % (node.name, remedy))
+        admin.copy(members[found[2]], members[found[1]], os.path.dirname(found[3]))
+        admin.type(idle[0], "systemctl", "restart", "hawser.target")
+        return True
 
     def awaiting_their_disk(self) -> list[Any]:
         """The services that run on, since the disk of an update would hide what they have written without it."""

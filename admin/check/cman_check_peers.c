@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <sys/timex.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "clu_release.h"
 #include "cman_check_install.h"
@@ -84,17 +85,40 @@ static void check_key(const struct cman_plan *p, struct cman_findings *ret)
 	clu_buf_free(&errs);
 }
 
-/* Either node can then join the other (cman_common_key.h), so the one that serves need not stop. */
-static void advise_on_changed_key(const struct cman_plan *p, const char *peer, const char *theirs, uint64_t version,
+/* The node whose restart stops no service. Without any quorum, only the outdated one would join the other. */
+static const char *node_to_restart(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, bool quorate)
+{
+	if (quorate && peer->facts.quorate)
+		return "the one that runs no services";
+	if (quorate || peer->facts.quorate)
+		return p->nodes[quorate ? i : p->own].name;
+	return p->nodes[peer->facts.version < p->config_version ? i : p->own].name;
+}
+
+/* Either node can join the other (cman_common_key.h), so the one that serves need not stop. */
+static void report_changed_key(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, const struct cman_other_key *key,
 	struct cman_findings *ret)
 {
-	const char *own = p->nodes[p->own].name;
-	const bool is_newer_there = version > p->config_version;
+	const char *name = p->nodes[i].name, *path = key->is_former ? p->keyfile : key->path;
+	const char *lacks = key->is_former ? name : p->nodes[p->own].name, *has = key->is_former ? p->nodes[p->own].name : name;
+	const struct cman_info *info;
+	const bool runs = cman_info_get(&info) == 0;
+	const struct cman_member *m = runs ? cman_info_find(info, name) : NULL;
+	const char *restart = node_to_restart(p, i, peer, runs && info->quorate);
 
-	cman_check_remedy(ret, "one of them has missed a change of the key; on %s: scp -p root@%s:%s %s; then restart hawser.target "
-			       "on the one that runs no services",
-		is_newer_there ? own : peer, is_newer_there ? peer : own, is_newer_there ? theirs : p->keyfile,
-		is_newer_there ? theirs : p->keyfile);
+	if (m && m->member) {
+		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has not taken the key %s", lacks, path);
+		cman_check_remedy(ret, "on %s: scp -p root@%s:%s %s && cman_tool reload", lacks, has, path, path);
+		return;
+	}
+	cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has another key than this node: they cannot talk", name);
+	if (key->would_undo)
+		cman_check_remedy(ret, "the later cluster.conf of %s would undo the change to the key %s; put the key that you want on "
+				       "both nodes, name it in the cluster.conf of both, then restart hawser.target on %s",
+			lacks, path, restart);
+	else
+		cman_check_remedy(ret, "%s has missed a change of the key; on %s: scp -p root@%s:%s %s; then restart hawser.target on %s",
+			lacks, lacks, has, path, path, restart);
 }
 
 /* The node that has missed a change may be the one with quorum. And a higher version may be an unsent edit. */
@@ -113,9 +137,7 @@ static void advise_on_key(const struct cman_plan *p, const char *peer, uint64_t 
 			command);
 }
 
-/* changed_key: the peer's key file, if the two have a key in common; else NULL. */
-static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, const char *changed_key,
-	struct cman_findings *ret)
+static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, struct cman_findings *ret)
 {
 	const char *name = p->nodes[i].name;
 	const struct cman_peer_facts *f = &peer->facts;
@@ -133,12 +155,11 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 			       f->crypto ? "with" : "without", p->crypto ? "with" : "without");
 		return;
 	}
+	if (p->crypto && access(p->keyfile, F_OK) < 0)
+		return;		/* check_key() has the remedy */
 	if (p->crypto && !peer->key_equal) {
 		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has another key than this node: they cannot talk", name);
-		if (changed_key)
-			advise_on_changed_key(p, name, changed_key, f->version, ret);
-		else
-			advise_on_key(p, name, f->version, ret);
+		advise_on_key(p, name, f->version, ret);
 		return;		/* nothing else that it says is to be believed */
 	}
 	if (p->crypto)
@@ -166,8 +187,9 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 void cman_check_peers(const struct cman_plan *p, bool running, struct cman_findings *ret)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
-	char key[PATH_MAX];
-	int r, holder;
+	struct cman_other_key key;
+	bool changed;
+	int r;
 
 	if (cman_peer_key_denied(p)) {
 		cman_check_add(ret, "key", CMAN_UNSURE, "run this as root", "only root can read it, so the peers were not asked");
@@ -186,14 +208,16 @@ void cman_check_peers(const struct cman_plan *p, bool running, struct cman_findi
 			       strerror(-r));
 		return;
 	}
-	holder = cman_common_key_find(p, peers, key);
-	if (holder >= 0 && !running && cman_peer_best(p, peers) < 0 && cman_common_key_try(p, (unsigned)holder, key, peers) == 0) {
-		cman_check_add(ret, "key", CMAN_FINE, NULL, "%s runs with %s, which this node takes when it joins", p->nodes[holder].name,
-			key);
-		holder = -1;
+	changed = !access(p->keyfile, F_OK) && cman_common_key_find(p, peers, &key);
+	if (changed && !running && cman_peer_best(p, peers) < 0 && cman_common_key_try(p, &key, peers) == 0) {
+		cman_check_add(ret, "key", CMAN_FINE, NULL, "%s runs with %s, which this node takes when it joins",
+			p->nodes[key.node].name, key.path);
+		changed = false;
 	}
-	for (unsigned i = 0; i < p->n_nodes; i++)
-		if (i != p->own)
-			check_peer(p, i, &peers[i], holder >= 0 && peers[i].facts.version == peers[holder].facts.version ? key : NULL,
-				ret);
+	for (unsigned i = 0; i < p->n_nodes; i++) {
+		if (changed && peers[i].answered && !peers[i].key_equal && peers[i].facts.version == peers[key.node].facts.version)
+			report_changed_key(p, i, &peers[i], &key, ret);
+		else if (i != p->own)
+			check_peer(p, i, &peers[i], ret);
+	}
 }

@@ -143,7 +143,7 @@ void ccs_lockout_text(const struct clu_conf *new, struct ccsd_members members, s
 		if (!is_up(members, nodes[i].nodeid))
 			clu_buf_printf(ret, "%s%s", absent++ ? ", " : "The new key locks out the absent ", nodes[i].name);
 	if (absent)
-		clu_buf_str(ret, ": copy the key and cluster.conf there before the next start.");
+		clu_buf_str(ret, " unless the key file is there: copy it before the next start.");
 }
 
 bool ccs_maintenance(const struct clu_conf *conf)

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_store.h"
@@ -80,33 +81,41 @@ static int newest_with_other_key(const struct cman_plan *plan, const struct cman
 	return best;
 }
 
-int cman_common_key_find(const struct cman_plan *plan, const struct cman_peer *peers, char ret[PATH_MAX])
+bool cman_common_key_find(const struct cman_plan *plan, const struct cman_peer *peers, struct cman_other_key *ret)
 {
 	static struct cman_peer again[CMAN_MAX_NODES];
 	const int node = newest_with_other_key(plan, peers);
 	struct clu_buf theirs = CLU_BUF_INIT;
+	uint64_t version;
 	bool found;
 
 	if (node < 0)
-		return -1;
-	if (cman_common_key_differs(plan->keyfile, ret) && cman_peer_ask_with_key(plan, ret, again) == 0 && again[node].key_equal)
-		return node;
-	found = cman_peer_fetch(plan, (unsigned)node, &peers[node], &theirs) == 0 &&
-		cman_conf_value(clu_buf_text(&theirs), "totem", "keyfile", ret, PATH_MAX);
+		return false;
+	version = peers[node].facts.version;
+	ret->node = (unsigned)node;
+	ret->is_former = cman_common_key_differs(plan->keyfile, ret->path) &&
+			 cman_peer_ask_with_key(plan, ret->path, again) == 0 && again[node].key_equal;
+	ret->would_undo = ret->is_former ? version > plan->config_version : version < plan->config_version;
+	if (ret->is_former)
+		return true;
+	found = cman_peer_fetch(plan, ret->node, &peers[node], &theirs) == 0 &&
+		cman_conf_value(clu_buf_text(&theirs), "totem", "keyfile", ret->path, sizeof(ret->path));
 	clu_buf_free(&theirs);
-	return found ? node : -1;
+	return found;
 }
 
-int cman_common_key_try(const struct cman_plan *plan, unsigned node, const char *keyfile, struct cman_peer *peers)
+int cman_common_key_try(const struct cman_plan *plan, const struct cman_other_key *key, struct cman_peer *peers)
 {
 	static struct cman_peer again[CMAN_MAX_NODES];
 	struct clu_buf flaw = CLU_BUF_INIT;
-	const bool usable = cman_key_check(keyfile, &flaw) == 0;
+	const bool usable = cman_key_check(key->path, &flaw) == 0;
 
 	clu_buf_free(&flaw);
-	if (!usable || cman_peer_ask_with_key(plan, keyfile, again) < 0 || !again[node].key_equal)
+	if (key->would_undo || cman_over_any(&plan->over))
+		return -ESTALE;
+	if (!usable || cman_peer_ask_with_key(plan, key->path, again) < 0 || !again[key->node].key_equal)
 		return -ENOKEY;
-	if (cman_over_any(&plan->over) || cman_peer_best(plan, again) < 0)
+	if (cman_peer_best(plan, again) < 0)
 		return -ESTALE;
 	memcpy(peers, again, plan->n_nodes * sizeof(*peers));
 	return 0;
@@ -118,15 +127,21 @@ int cman_common_key_may_change(const struct cman_info *live, const struct cman_p
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	char old[PATH_MAX];
 
-	if (!cman_conf_value(running, "totem", "keyfile", old, sizeof(old)) || !strcmp(old, plan->keyfile) ||
-		all_are_members(live) || cman_peer_ask_with_key(plan, old, peers) < 0)
+	if (!cman_conf_value(running, "totem", "keyfile", old, sizeof(old)) || !strcmp(old, plan->keyfile))
+		return 0;
+	if (access(plan->keyfile, F_OK) < 0 && errno == ENOENT) {
+		clu_buf_printf(lines, "the key %s is missing: copy it there with \"scp -p\", then run \"cman_tool reload\"\n",
+			plan->keyfile);
+		return -ENOENT;
+	}
+	if (!live->quorate || all_are_members(live) || cman_peer_ask_with_key(plan, old, peers) < 0)
 		return 0;
 	for (unsigned i = 0; i < plan->n_nodes; i++) {
 		const struct cman_member *m = cman_info_find(live, plan->nodes[i].name);
 
 		if (!peers[i].key_equal || !peers[i].facts.quorate || (m && m->member))
 			continue;
-		clu_buf_printf(lines, "%s runs with the key %s and is no member: the new key waits until it joins or stops\n",
+		clu_buf_printf(lines, "%s runs with the key %s and is no member yet: this node keeps that key meanwhile\n",
 			plan->nodes[i].name, old);
 		return -EAGAIN;
 	}

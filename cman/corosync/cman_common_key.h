@@ -24,18 +24,26 @@ bool cman_common_key_differs(const char *keyfile, char ret[PATH_MAX]);
 /* Call it when corosync accepts this key alone. A failure is named in lines. */
 void cman_common_key_record(const char *keyfile, struct clu_buf *lines);
 
-/* The index of a peer that has answered with another key, and the path of that key. -1: none shares a key with this node. */
-int cman_common_key_find(const struct cman_plan *plan, const struct cman_peer *peers, char ret[PATH_MAX]);
+struct cman_other_key {
+	unsigned node; /* the peer's index in the plan */
+	char path[PATH_MAX];
+	bool is_former; /* the peer has the key from before the change; else this node has */
+	bool would_undo; /* the node with the former key has the higher version, which would replace the change unnoticed */
+};
+
+/* The key of a peer that has answered with another one. False: no such peer shares a key with this node. */
+bool cman_common_key_find(const struct cman_plan *plan, const struct cman_peer *peers, struct cman_other_key *ret);
 
 /*
- * Would a start join that peer with this key? 0, and `peers` has the answers under it. -ENOKEY: the file is missing, unusable
- * or different here. -ESTALE: this node keeps its own key, since the peer is outdated or the command line has values.
+ * Would a start join that peer with its key? 0, and `peers` has the answers under it. -ENOKEY: the file is missing, unusable
+ * or different here. -ESTALE: this node keeps its key, for would_undo, an outdated peer or values on the command line.
  */
-int cman_common_key_try(const struct cman_plan *plan, unsigned node, const char *keyfile, struct cman_peer *peers);
+int cman_common_key_try(const struct cman_plan *plan, const struct cman_other_key *key, struct cman_peer *peers);
 
 /*
  * A node of a pair has quorum before it has met the peer whose key it has just taken, and would change that key alone.
- * So a new key waits while a node that is no member has quorum with the old one. 0, or -EAGAIN with the reason in lines.
+ * So a new key waits while a node that is no member has quorum with the old one, or while its file is missing.
+ * 0, or a negative errno with the reason in lines.
  */
 int cman_common_key_may_change(const struct cman_info *live, const struct cman_plan *plan, const char *running,
 	struct clu_buf *lines);

@@ -194,8 +194,8 @@ static unsigned name_other_keys(const struct cman_plan *plan, const struct cman_
 	for (unsigned i = 0; plan->crypto && i < plan->n_nodes; i++) {
 		if (!peers[i].answered || !peers[i].facts.crypto || peers[i].key_equal)
 			continue;
-		clu_buf_printf(lines, "%s has another key than %s: this node uses %s; \"cman_tool check\" tells to which "
-				      "node the key and cluster.conf must be copied\n",
+		clu_buf_printf(lines, "%s has another key than %s: this node uses %s; \"cman_tool check\" tells what to "
+				      "copy, and which node to restart\n",
 			plan->nodes[i].name, plan->nodes[plan->own].name, plan->keyfile);
 		n++;
 	}

@@ -349,7 +349,8 @@ int cman_peer_fetch(const struct cman_plan *plan, unsigned node, const struct cm
 
 struct answering {
 	const struct cman_plan *plan;
-	const struct clu_buf *key;
+	struct clu_buf *key;
+	bool lacked_key;	/* the plan's key file was missing, so a joining node gets what corosync runs with */
 	const struct clu_buf *planned, *text;	/* made from the version in force; what a joining node gets */
 	struct clu_buf running;
 	struct cman_peer_facts facts;
@@ -474,6 +475,18 @@ static int sleep_or_measure(struct answering *a)
 	}
 }
 
+static void read_running_key(struct clu_buf *key)
+{
+	struct clu_buf running = CLU_BUF_INIT;
+	char path[PATH_MAX];
+
+	free_key(key);
+	cman_doc_read(CMAN_DOC_RUNNING, &running);
+	if (cman_conf_value(clu_buf_text(&running), "totem", "keyfile", path, sizeof(path)))
+		(void)clu_store_read(path, CMAN_KEY_MAX, key);
+	clu_buf_free(&running);
+}
+
 static void answer_one(struct answering *a)
 {
 	unsigned char data[CMAN_PEER_BYTES + 1], nonce[CMAN_PEER_NONCE];
@@ -484,6 +497,8 @@ static void answer_one(struct answering *a)
 
 	if (n < 0 || !cman_peer_read_question(data, (size_t)n, nonce, &part))
 		return;
+	if (a->lacked_key)
+		read_running_key(a->key);
 	if (!is_node(a->plan, &from) && !cman_peer_is_proven(data, clu_buf_text(a->key), a->key->len))
 		return;
 	if (a->second != cman_now_ms() / 1000) {
@@ -561,6 +576,9 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 	clu_buf_free(&warns);
 	if (r < 0 || plan.transport != CMAN_KNET)
 		goto out;	/* the other transports have the port for themselves, and no key to compare */
+	a.lacked_key = plan.crypto && access(plan.keyfile, F_OK) < 0;
+	if (a.lacked_key)
+		clu_buf_free(&text);
 	read_key(&plan, &key);
 	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", name ? name : "");
 	a.facts.version = clu_conf_version(conf);

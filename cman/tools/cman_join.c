@@ -237,15 +237,17 @@ static bool has_former_address(const struct cman_plan *plan, const struct clu_bu
 /* True: the plan now names the key of the running cluster, and `peers` has the answers under it. */
 static bool take_key(struct cman_plan *plan, struct cman_peer *peers)
 {
-	static char keyfile[PATH_MAX];
-	int node = cman_peer_best(plan, peers) >= 0 ? -1 : cman_common_key_find(plan, peers, keyfile);
-	int r = node < 0 ? -ENOENT : cman_common_key_try(plan, (unsigned)node, keyfile, peers);
+	static struct cman_other_key key;
+	int r;
 
+	if (cman_peer_best(plan, peers) >= 0 || !cman_common_key_find(plan, peers, &key))
+		return false;
+	r = cman_common_key_try(plan, &key, peers);
 	if (r == -ENOKEY)
 		fprintf(stderr, "cman_tool: %s runs with the key %s, which is missing or different here: copy it with \"scp -p\", and "
-				"restart hawser.target\n", plan->nodes[node].name, keyfile);
+				"restart hawser.target\n", plan->nodes[key.node].name, key.path);
 	if (r == 0)
-		plan->keyfile = keyfile;
+		plan->keyfile = key.path;
 	return r == 0;
 }
 

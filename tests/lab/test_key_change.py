@@ -180,26 +180,92 @@ def test_a_node_without_the_new_key_is_told_its_path():
         wait_applied([n1, n2], 2)
 
 
+def serve_on_n2_with_the_former_key(cluster):
+    n1, n2 = cluster.lab.nodes
+    change_alone(n1)
+    n1.power_off()
+    cluster.lab.boot(n2)
+    wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
+    n2.run("fence_node", "n1", timeout=30, check=True)
+    cluster.wait_members(["n2"])
+
+
 @pytest.mark.needs("fenced", "rgmanager")
 def test_a_node_that_changed_the_key_alone_joins_the_one_that_serves():
     """The nodes meet late: n1 has quorum before that, and must not change the key again."""
     with pair_without_n2() as cluster:
         n1, n2 = cluster.lab.nodes
-        change_alone(n1)
-        n1.power_off()
-        cluster.lab.boot(n2)
-        wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
-        n2.run("fence_node", "n1", timeout=30, check=True)
-        cluster.wait_members(["n2"])
+        serve_on_n2_with_the_former_key(cluster)
         when = time.time()
         n2.run("nft", "-f", "-", text=NO_COROSYNC, check=True)
         cluster.lab.boot(n1)
-        wait_for(lambda: "the new key waits until it joins" in status(n1).get("config_why", ""), "n1 to wait")
+        wait_for(lambda: "keeps that key meanwhile" in status(n1).get("config_why", ""), "n1 to wait")
         n2.run("nft", "delete", "table", "inet", "late", check=True)
         cluster.wait_members(timeout=30)
         wait_for(lambda: lab_ccsd.version(n1) == lab_ccsd.version(n2), "one version")
         wait_applied([n1, n2], int(lab_ccsd.version(n2)))
         assert not n2.bmc.offs(when)
+
+
+@LONG
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_member_without_the_agreed_key_is_named_and_locks_nobody_out():
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        key = "/etc/cluster/keys/2.key"
+        serve_on_n2_with_the_former_key(cluster)
+        n2.run("rm", key, check=True)
+        n2.write("/etc/cluster/new.conf", pair_conf(2))
+        done = n2.run("ccs_tool", "update", "--force", "/etc/cluster/new.conf", timeout=40)
+        assert "the key %s is missing" % key in done.err, done
+        cluster.lab.boot(n1)
+        cluster.wait_members(timeout=30)
+        assert remedies(n1) == ["on n2: scp -p root@n1:%s %s && cman_tool reload" % (key, key)]
+        assert [remedy.split(";")[0] for remedy in remedies(n2)] == ["scp -p root@n1:%s %s" % (key, key)]
+        shutil.copy(n1.path(key), n2.path(key))
+        n2.run("cman_tool", "reload", timeout=40)
+        wait_applied([n1, n2], 2)
+        wait_common_key([n1, n2], 2)
+        assert not remedies(n1)
+
+
+@LONG
+@pytest.mark.needs("fenced", "rgmanager")
+def test_later_versions_with_the_former_key_do_not_undo_the_change():
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        serve_on_n2_with_the_former_key(cluster)
+        n2.write("/etc/cluster/new.conf", pair_conf(3).replace("3.key", "1.key"))
+        n2.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        cluster.lab.boot(n1)
+        wait_for(lambda: "n2 runs with another key" in n1.run("clustat", "--problems").out, "the problem")
+        for node in n1, n2:
+            assert "cluster.conf of n2 would undo the change" in remedies(node)[0]
+        n2.write("/etc/cluster/new.conf", pair_conf(4).replace("4.key", "2.key"))
+        n2.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        n1.power_off()
+        cluster.lab.boot(n1)
+        wait_applied([n1, n2], 4)
+
+
+@LONG
+def test_the_node_without_quorum_is_the_one_to_restart():
+    with lab_ccsd.make(3) as lab:
+        n1, n2, n3 = lab.nodes
+        lab_cluster.Cluster(lab, conf(3, 1))
+        put_key(lab.nodes, 1)
+        put_key([n1, n2], 2)
+        lab.boot()
+        wait_common_key(lab.nodes, 1)
+        wait_applied(lab.nodes, 1)
+        n3.run("cman_tool", "leave", "force", "-w", timeout=30, check=True)
+        n1.write("/etc/cluster/new.conf", conf(3, 2))
+        n1.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        wait_applied([n1, n2], 2)
+        n3.run("cman_tool", "join", "-w", timeout=60, check=True)
+        for node in lab.nodes:
+            wait_for(lambda node=node: {r.rpartition("; ")[2] for r in remedies(node)}
+                     == {"then restart hawser.target on n3"}, lambda node=node: str(remedies(node)))
 
 
 @pytest.mark.needs("fenced", "rgmanager")

@@ -119,11 +119,12 @@ class Advice:
         """Types the remedy for a missed change of the key. It restarts no node that serves. True: it was typed."""
         admin = self.admin
         remedy = " ".join((check_findings(admin, node) or {}).values())
-        found = re.search(r"on (\S+): scp -p root@([^:]+):(\S+) \S+; then restart hawser.target on the one", remedy)
+        found = re.search(r"on (\S+): scp -p root@([^:]+):(\S+) \S+; then restart hawser.target on (\S+)", remedy)
         members = {member.name: member for member in admin.awake(admin.site.members)}
         if not found or not {found[1], found[2]} <= members.keys():
             return False
-        idle = [members[name] for name in (found[1], found[2]) if not admin.serves(name)]
+        names = [found[4]] if found[4] in members else [found[1], found[2]]
+        idle = [members[name] for name in names if not admin.serves(name)]
         idle.sort(key=lambda member: sum(self.sees(member, other) for other in members.values()))
         if not idle or not self.is_due(command := ("scp", found[2], found[1])):
             return False

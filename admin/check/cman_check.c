@@ -285,7 +285,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 		cman_check_corosync(conf, name, over, &found);
 		cman_check_ports(&plan, running, &found);
 		cman_check_firewall(conf, &plan, &found);
-		cman_check_peers(&plan, running, &found);
+		cman_check_peers(&plan, &found);
 		if (running && cman_unfinished(conf, true, &lines))
 			add_lines(&found, "links", CMAN_FAULT, clu_buf_text(&lines));
 		cman_check_conf(conf, NULL, &found);

@@ -74,7 +74,7 @@ void cman_check_firewall(const struct clu_conf *conf, const struct cman_plan *pl
 /* cman_check_peers.c: time, key, release, and what the other nodes say of theirs. */
 void cman_check_clock(const char *conf_path, struct cman_findings *ret);
 void cman_check_versions(struct cman_findings *ret);
-void cman_check_peers(const struct cman_plan *plan, bool running, struct cman_findings *ret);
+void cman_check_peers(const struct cman_plan *plan, struct cman_findings *ret);
 
 /* cman_check_cluster.c: of a node that has joined: the list of problems, and the loss of each node; at most 30 s. */
 void cman_check_cluster(const struct clu_conf *conf, const char *own_name, struct cman_findings *ret);

@@ -85,9 +85,19 @@ static void check_key(const struct cman_plan *p, struct cman_findings *ret)
 	clu_buf_free(&errs);
 }
 
+/* What corosync on this node says. An error other than -ENOTCONN leaves open whether the node serves. */
+struct local {
+	int error;
+	const struct cman_info *info;
+};
+
 /* The node whose restart stops no service. Without any quorum, only the outdated one would join the other. */
-static const char *node_to_restart(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, bool quorate)
+static const char *node_to_restart(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, const struct local *here)
 {
+	const bool quorate = !here->error && here->info->quorate;
+
+	if (here->error && here->error != -ENOTCONN)
+		return "the one that is left out";
 	if (quorate && peer->facts.quorate)
 		return "the one that runs no services";
 	if (quorate || peer->facts.quorate)
@@ -97,14 +107,12 @@ static const char *node_to_restart(const struct cman_plan *p, unsigned i, const 
 
 /* Either node can join the other (cman_common_key.h), so the one that serves need not stop. */
 static void report_changed_key(const struct cman_plan *p, unsigned i, const struct cman_peer *peer, const struct cman_other_key *key,
-	struct cman_findings *ret)
+	const struct local *here, struct cman_findings *ret)
 {
 	const char *name = p->nodes[i].name, *path = key->is_former ? p->keyfile : key->path;
 	const char *lacks = key->is_former ? name : p->nodes[p->own].name, *has = key->is_former ? p->nodes[p->own].name : name;
-	const struct cman_info *info;
-	const bool runs = cman_info_get(&info) == 0;
-	const struct cman_member *m = runs ? cman_info_find(info, name) : NULL;
-	const char *restart = node_to_restart(p, i, peer, runs && info->quorate);
+	const struct cman_member *m = here->error ? NULL : cman_info_find(here->info, name);
+	const char *restart = node_to_restart(p, i, peer, here);
 
 	if (m && m->member) {
 		cman_check_add(ret, "key", CMAN_FAULT, NULL, "%s has not taken the key %s", lacks, path);
@@ -184,10 +192,11 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 			       (unsigned long long)p->config_version);
 }
 
-void cman_check_peers(const struct cman_plan *p, bool running, struct cman_findings *ret)
+void cman_check_peers(const struct cman_plan *p, struct cman_findings *ret)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	struct cman_other_key key;
+	struct local here = { 0 };
 	bool changed;
 	int r;
 
@@ -209,14 +218,16 @@ void cman_check_peers(const struct cman_plan *p, bool running, struct cman_findi
 		return;
 	}
 	changed = !access(p->keyfile, F_OK) && cman_common_key_find(p, peers, &key);
-	if (changed && !running && cman_peer_best(p, peers) < 0 && cman_common_key_try(p, &key, peers) == 0) {
+	if (changed)
+		here.error = cman_info_get(&here.info);
+	if (here.error == -ENOTCONN && cman_peer_best(p, peers) < 0 && cman_common_key_try(p, &key, peers) == 0) {
 		cman_check_add(ret, "key", CMAN_FINE, NULL, "%s runs with %s, which this node takes when it joins",
 			p->nodes[key.node].name, key.path);
 		changed = false;
 	}
 	for (unsigned i = 0; i < p->n_nodes; i++) {
 		if (changed && peers[i].answered && !peers[i].key_equal && peers[i].facts.version == peers[key.node].facts.version)
-			report_changed_key(p, i, &peers[i], &key, ret);
+			report_changed_key(p, i, &peers[i], &key, &here, ret);
 		else if (i != p->own)
 			check_peer(p, i, &peers[i], ret);
 	}

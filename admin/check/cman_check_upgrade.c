@@ -374,7 +374,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 
 		cman_check_names(&plan, &found);
 		cman_check_corosync(conf, name, over, &found);
-		cman_check_peers(&plan, r != -ENOTCONN, &found);
+		cman_check_peers(&plan, &found);
 		cman_check_conf(conf, &of_changes, &found);
 		cman_check_agents(conf, &found);
 		check_behaviour(conf, r == 0, of_changes, &found);

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import shutil
+import signal
 import time
 
 import pytest
@@ -178,6 +179,19 @@ def test_a_node_without_the_new_key_is_told_its_path():
         assert not remedies(n2)
         n2.run("cman_tool", "join", "-w", timeout=60, check=True)
         wait_applied([n1, n2], 2)
+
+
+@LONG
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_node_whose_corosync_does_not_answer_is_not_named_for_a_restart():
+    with pair_without_n2() as cluster:
+        n1, n2 = cluster.lab.nodes
+        put_key([n1], 2)
+        change_alone(n1)
+        cluster.lab.boot(n2)
+        wait_for(lambda: any(r.endswith("on the one that runs no services") for r in remedies(n1)), "n2 to have quorum")
+        n1.kill("corosync", signal.SIGSTOP)
+        assert remedies(n1)[0].endswith("restart hawser.target on the one that is left out")
 
 
 def serve_on_n2_with_the_former_key(cluster):

@@ -116,7 +116,10 @@ class Advice:
         return False
 
     def bring_key(self, node: Any) -> bool:
-        """Types the remedy for a missed change of the key. It restarts no node that serves. True: it was typed."""
+        """Types the remedy for a missed change of the key. True: it was typed.
+
+        It restarts no node that serves, and none whose vote a serving node may need.
+        """
         admin = self.admin
         remedy = " ".join((check_findings(admin, node) or {}).values())
         found = re.search(r"on (\S+): scp -p root@([^:]+):(\S+) \S+; then restart hawser.target on (\S+)", remedy)
@@ -124,8 +127,8 @@ class Advice:
         if not found or not {found[1], found[2]} <= members.keys():
             return False
         names = [found[4]] if found[4] in members else [found[1], found[2]]
-        idle = [members[name] for name in names if not admin.serves(name)]
-        idle.sort(key=lambda member: sum(self.sees(member, other) for other in members.values()))
+        serving = [member for member in members.values() if admin.serves(member.name)]
+        idle = [members[name] for name in names if not any(self.sees(members[name], other) for other in serving)]
         if not idle or not self.is_due(command := ("scp", found[2], found[1])):
             return False
         self.note(command)

@@ -56,7 +56,8 @@ BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"], "life": ["--mi
 class Tally:
     """Results so far. A result is real: somebody ran something and saw how it ended."""
 
-    def __init__(self, strict=False, journal=None):
+    def __init__(self, strict=False, journal=None, parts=None):
+        self.parts = parts
         self.journal = journal
         self.strict = strict
         self.lock = threading.Lock()
@@ -79,13 +80,20 @@ class Tally:
         else:
             self.skipped.append((name, reason))
 
+    def is_chosen(self, name):
+        return not self.parts or re.search(self.parts, name) is not None
+
+    def is_due(self, name):
+        return self.is_chosen(name) and (not self.journal or self.journal.passed(name) is None)
+
     def resumes(self, name):
-        """Counts the tests of a part that has passed in an earlier run. False: the part must run."""
-        if not self.journal or name not in self.journal.passed:
+        """Counts the tests of a chosen part that has passed in an earlier run. False: the part must run."""
+        if self.is_due(name):
             return False
-        print("-- %s: passed in an earlier run" % name, flush=True)
-        with self.lock:
-            self.passed += self.journal.passed[name]
+        if self.is_chosen(name):
+            print("-- %s: passed in an earlier run" % name, flush=True)
+            with self.lock:
+                self.passed += self.journal.passed(name)
         return True
 
     def part(self, name, work, *args):
@@ -483,9 +491,10 @@ def lab(tally, paths, pattern, lanes):
 def machines(tally, pattern, path):
     """The VM tier. An emulated machine needs a processor for itself, so no other test with deadlines runs beside it."""
     limit = 14400 if RELEASE_TIER in os.environ else 2400
-    child = pytest_child("vm", [path], pattern, limit)
+    name = "vm-" + os.path.basename(path).removesuffix(".py")
+    child = pytest_child(name, [path], pattern, limit)
     try:
-        count_report(tally, "vm", "vm", child.wait(limit))
+        count_report(tally, "vm", name, child.wait(limit))
     finally:
         child.end()
 
@@ -532,10 +541,11 @@ def slow_stages(tally, args, chosen, stage):
     """The lab, the virtual machines and the sanitizers; beside them the work without deadlines."""
     with concurrent.futures.ThreadPoolExecutor(1) as beside:
         try:
-            if chosen.is_whole and chosen.lab:
+            if chosen.is_whole and any(tally.is_due("lab: " + os.path.basename(p)[:-3]) for p in chosen.lab):
                 beside.submit(release_build)
-            made = beside.submit(vm_build if chosen.is_whole and args.release else lambda: None)
-            asan = chosen.asan and beside.submit(asan_build, tally, chosen.asan)
+            needs_disk = chosen.is_whole and args.release and any(map(tally.is_due, chosen.vm))
+            made = beside.submit(vm_build if needs_disk else lambda: None)
+            asan = chosen.asan and tally.is_chosen("asan") and beside.submit(asan_build, tally, chosen.asan)
             rest = [beside.submit(tally.part, "long simulations", long_simulations, chosen.simulations)]
             if not args.system:
                 rest.append(beside.submit(tally.part, "style", style, chosen.matches))
@@ -566,7 +576,7 @@ def stages(tally, args, stage):
     before = tally.passed
     if not args.quick and not args.system and chosen.matches("tarball"):
         stage("tarball")
-        tarball(tally)
+        tally.part("tarball", tarball)
     stage("unit")
     tally.part("unit", make_check, "unit", BUILD, chosen.unit, {"SIM_SEEDS": "300"})
     if chosen.python:
@@ -581,7 +591,7 @@ def stages(tally, args, stage):
         stage("bench/peers")
         tally.part("bench/peers", benchmark, TOP + "/bench/peers", "--group", check_systems.PEER_GROUPS[args.system])
     if tally.passed == before and not tally.failed:
-        tally.add("selection", "no test has run; give --only a part of a test's name")
+        tally.add("selection", "no test has run; give --only a part of a test's name, or --parts that of a part")
 
 
 def main():
@@ -602,15 +612,21 @@ def main():
                         "side by side (default %(default)d: two more than there are processors)")
     parser.add_argument("--resume", action="store_true", help="leave out the parts that have passed in an earlier run "
                         "with the same files and options")
+    parser.add_argument("--parts", metavar="PATTERN", help="with --resume: run only the parts whose names match, such "
+                        "as 'lab: ', 'tests/vm/' or 'bench/life'; they count for later runs, and other parts may run "
+                        "meanwhile")
     # ./check refuses a wrong option before it installs anything.
     parser.add_argument("--parse-only", action="store_true", help=argparse.SUPPRESS)
     args = parser.parse_args()
     if args.lanes < 1:
         parser.error("--lanes must be 1 or more")
-    try:
-        re.compile(args.only or "")
-    except re.error as error:
-        parser.error("--only: %s; give a part of a test's name" % error)
+    if args.parts and not args.resume:
+        parser.error("--parts needs --resume")
+    for option, pattern, what in ("--only", args.only, "test"), ("--parts", args.parts, "part"):
+        try:
+            re.compile(pattern or "")
+        except re.error as error:
+            parser.error("%s: %s; give a part of a %s's name" % (option, error, what))
     if args.parse_only:
         return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
@@ -624,7 +640,9 @@ def main():
     if args.resume and not key:
         parser.error("--resume needs a git clone, to tell whether files have changed")
     tally = Tally(args.release or bool(os.environ.get("CI")),
-                  key and check_journal.Journal(BUILD + "/passed", key, args.resume))
+                  key and check_journal.Journal(BUILD + "/passed", key, args.resume), args.parts)
+    if args.parts:
+        tally.skipped.append(("all other parts", "--parts was given"))
     if args.no_lab:
         tally.skipped.append(("lab and vm", "--no-lab was given"))
     begun = time.monotonic()
@@ -632,7 +650,8 @@ def main():
     def stage(name):
         print("== %s (%d s)" % (name, time.monotonic() - begun), flush=True)
 
-    shutil.rmtree(BUILD + "/lab-logs", ignore_errors=True)
+    if not args.parts:
+        shutil.rmtree(BUILD + "/lab-logs", ignore_errors=True)
     stage("build")
     if build(tally):
         stages(tally, args, stage)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The parts of a check that have passed, for `./check --resume`. They count only for the same files and options."""
 import hashlib
-import json
 import os
+import shutil
 import subprocess
-import threading
+import urllib.parse
 
 
 def digest(top: str, options: str) -> str | None:
@@ -22,24 +22,25 @@ def digest(top: str, options: str) -> str | None:
 
 
 class Journal:
-    """`passed` maps a part to the number of its tests."""
+    """One file for each part, with the number of its tests. So several runs can share the journal."""
 
     def __init__(self, folder: str, key: str, resume: bool) -> None:
-        self.path = "%s/%s.json" % (folder, key)
-        self.lock = threading.Lock()
-        self.passed: dict[str, int] = {}
-        if resume and os.path.exists(self.path):
-            with open(self.path, encoding="utf-8") as f:
-                self.passed = json.load(f)
-        os.makedirs(folder, exist_ok=True)
-        self.store()
+        self.folder = os.path.join(folder, key)
+        if not resume and os.path.exists(self.folder):
+            shutil.rmtree(self.folder)
+        os.makedirs(self.folder, exist_ok=True)
 
-    def store(self) -> None:
-        with open(self.path + ".new", "w", encoding="utf-8") as f:
-            json.dump(self.passed, f)
-        os.replace(self.path + ".new", self.path)
+    def path(self, part: str) -> str:
+        return os.path.join(self.folder, urllib.parse.quote(part, safe=""))
+
+    def passed(self, part: str) -> int | None:
+        """None: the part has not passed."""
+        try:
+            with open(self.path(part), encoding="ascii") as f:
+                return int(f.read())
+        except (FileNotFoundError, ValueError):  # an interrupted write leaves an empty file
+            return None
 
     def record(self, part: str, tests: int) -> None:
-        with self.lock:
-            self.passed[part] = tests
-            self.store()
+        with open(self.path(part), "w", encoding="ascii") as f:
+            f.write("%d\n" % tests)

@@ -73,6 +73,21 @@ def test_a_resumed_run_repeats_all_that_has_not_passed_on_these_files(tmp_path):
     assert "good" in check(True)
 
 
+def test_runs_of_some_parts_add_up_to_the_whole(tmp_path):
+    def check(parts):
+        return Tally(journal=Journal(str(tmp_path), "key", True), parts=parts)
+
+    def run(tally):
+        ran = []
+        for name in "lab: a", "bench/b", "bench/c":
+            tally.part(name, lambda own, name=name: (ran.append(name), own.add("one"), own.add("two")))
+        return ran, tally.passed
+    lab, bench, whole = check("lab: "), check("bench/b"), check(None)
+    assert run(lab) == (["lab: a"], 2)
+    assert run(bench) == (["bench/b"], 2)
+    assert run(whole) == (["bench/c"], 6)
+
+
 def selection(**options):
     args = {"only": None, "system": None, "quick": False, "no_lab": False, "release": False, **options}
     return Selection(argparse.Namespace(**args),

@@ -11,6 +11,7 @@ disk.
 """
 import argparse
 import concurrent.futures
+import fcntl
 import glob
 import os
 import re
@@ -225,7 +226,14 @@ def rules(tally, wanted):
 
 
 def build(tally):
-    """Build and stage, with the programs that tests run; False if that failed."""
+    """Build and stage, with the programs that tests run; False if that failed. Runs with --parts take turns."""
+    os.makedirs(BUILD, exist_ok=True)
+    with open(BUILD + "/build.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return build_alone(tally)
+
+
+def build_alone(tally):
     script = 'TOP=$1; . "$TOP/tests/house.sh"; house_build "$2" --enable-maintainer-mode'
     log = BUILD + "/build.log"
     code = run(["bash", "-c", script, "check", TOP, BUILD], timeout=2400)

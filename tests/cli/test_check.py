@@ -88,6 +88,13 @@ def test_runs_of_some_parts_add_up_to_the_whole(tmp_path):
     assert run(whole) == (["bench/c"], 6)
 
 
+def test_a_second_run_cannot_build_meanwhile(tmp_path, monkeypatch):
+    monkeypatch.setattr(check_all, "BUILD", str(tmp_path))
+    monkeypatch.setattr(check_all, "build_alone",
+                        lambda tally: subprocess.run(["flock", "-n", tmp_path / "build.lock", "true"]).returncode)
+    assert check_all.build(Tally()) == 1
+
+
 def selection(**options):
     args = {"only": None, "system": None, "quick": False, "no_lab": False, "release": False, **options}
     return Selection(argparse.Namespace(**args),

@@ -125,7 +125,7 @@ int hwip_replace(struct hwip *h, const struct hwip_addr *a, int ifindex, const c
 /*
  * Takes it away from the device (ifindex 0: from all), with whatever prefix; other
  * addresses of its network stay (promote_secondaries of the device is set for
- * that). Not there: 0.
+ * that). The neighbour entry for the address goes too. Not there: 0.
  */
 int hwip_del(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
 

@@ -14,11 +14,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_packet.h>
+#include <linux/neighbour.h>
 #include <net/ethernet.h>
 #include <arpa/inet.h>
 #include <netlink/netlink.h>
 #include <netlink/route/link.h>
 #include <netlink/route/link/veth.h>
+#include <netlink/route/neighbour.h>
 #include <poll.h>
 #include <sched.h>
 #include <stdio.h>
@@ -188,6 +190,34 @@ static void addresses_come_and_go(void **state)
 	one_round("fd99::50", "hw0", 64);
 	one_round("fd99::50/128", "hw0", 128);
 	one_round("127.0.0.9", "lo", 8);
+}
+
+static void a_removed_address_leaves_no_neighbour_entry(void **state)
+{
+	static const char *const texts[] = { "10.99.0.50/24", "fd99::50/64" };
+
+	needs_namespaces();
+	for (unsigned i = 0; i < 2; i++) {
+		const struct hwip_addr a = addr(texts[i]);
+		struct nl_addr *ip = nl_addr_build(a.family, a.bytes, a.family == AF_INET6 ? 16 : 4);
+		struct nl_addr *mac = nl_addr_build(AF_LLC, "\2\0\0\0\0\1", ETH_ALEN);
+		struct rtnl_neigh *entry = rtnl_neigh_alloc();
+		struct nl_sock *s = nl_socket_alloc();
+
+		rtnl_neigh_set_ifindex(entry, dev("hw0").ifindex);
+		rtnl_neigh_set_lladdr(entry, mac);
+		rtnl_neigh_set_state(entry, NUD_STALE);
+		assert_int_equal(rtnl_neigh_set_dst(entry, ip), 0);
+		assert_int_equal(nl_connect(s, NETLINK_ROUTE), 0);
+		assert_int_equal(rtnl_neigh_add(s, entry, NLM_F_CREATE), 0);
+		put("hw0", texts[i]);
+		drop(texts[i]);
+		assert_int_equal(rtnl_neigh_delete(s, entry, 0), -NLE_OBJ_NOTFOUND);
+		nl_socket_free(s);
+		rtnl_neigh_put(entry);
+		nl_addr_put(mac);
+		nl_addr_put(ip);
+	}
 }
 
 /* Whether the wider network is listed before or behind it. */
@@ -387,6 +417,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(addresses_come_and_go),
+		cmocka_unit_test(a_removed_address_leaves_no_neighbour_entry),
 		cmocka_unit_test(the_most_specific_network_wins),
 		cmocka_unit_test(others_of_the_network_stay),
 		cmocka_unit_test(ipv6_can_be_bound_at_once),

@@ -254,6 +254,26 @@ def lossy_return(router: str) -> Iterator[None]:
     nft("delete table loss")
 
 
+@contextlib.contextmanager
+def blocked_binding(router: str) -> Iterator[None]:
+    """The router takes over meanwhile. While its firewall stops the binding, it reports that, and no drain ends."""
+    def drain(limit: str) -> subprocess.CompletedProcess[str]:
+        return run(router, "lvsadm", "drain", idle, "--wait", "--max", limit, check=False)
+
+    idle = NAT + "-9000/nat1"
+    run(router, "nft", "add table out; add chain out bind { type filter hook output priority 0; };"
+        "add rule out bind udp sport 8847 udp dport 8848 drop")
+    yield
+    wait_for(lambda: "let UDP port 8848 out on eth60" in run(router, "lvsd", "--status", check=False).stdout,
+             router + " to report its firewall")
+    early = drain("1s")
+    assert early.returncode == 4 and "may still have connections" in early.stderr, early
+    run(router, "nft", "delete table out")
+    assert drain("120s").returncode == 0
+    wait_for(lambda: "8848" not in run(router, "lvsd", "--status", check=False).stdout, "the fault to end")
+    run(router, "lvsadm", "enable", idle)
+
+
 def traffic() -> None:
     wait_for(lambda: {s["state"] for s in servers("r1").values()} == {"up"}, "all checks to pass")
     for address, kind in ((NAT, "nat"), (NAT6, "nat"), (DIRECT, "dr"), (DIRECT6, "dr"), (TUNNEL, "dr")):
@@ -303,13 +323,14 @@ def move(router: str, other: str, held: Held, how: str) -> None:
     """The router loses the service to the other one, and returns to stand by."""
     wait_for(lambda: "partner: standby, healthy" in run(router, "pulse", "--status").stdout, other + " to stand by")
     wait_for(lambda: knows(other, held), "connections to reach " + other)
-    if how == "stop":
-        kill(router, "pulse.pid", signal.SIGTERM)
-    elif how == "crash":
-        crash(router)
-    else:
-        cable(router, 50, "down")
-    wait_for(lambda: serves(other), other + " to take over after a " + how)
+    with blocked_binding(other) if how == "link loss" else contextlib.nullcontext():
+        if how == "stop":
+            kill(router, "pulse.pid", signal.SIGTERM)
+        elif how == "crash":
+            crash(router)
+        else:
+            cable(router, 50, "down")
+        wait_for(lambda: serves(other), other + " to take over after a " + how)
     assert [say(one) for one in held] == list(held.values()), how
     assert ask(DIRECT, 81, 3) == {"dr1": 3}, "dr2 is still drained"
     removed = json.loads(run(other, "lvsd", "--status", "--json").stdout)["removed"]
@@ -347,8 +368,6 @@ def busy_crash(router: str, other: str) -> None:
     sync_short_flows(router)
     crash(router)
     wait_for(lambda: serves(other), other + " to take over")
-    drain = run(other, "lvsadm", "drain", TUNNEL + "-81/dr1", "--wait", "--max", "1s", check=False)
-    assert drain.returncode == 4, drain
     wait_for(lambda: "counts_incomplete" not in run(other, "lvsd", "--status", "--json").stdout, "the whole counts")
     assert sum(servers(other)[TUNNEL + "-81", name]["open"] for name in ("dr1", "dr2")) == len(held) + CONNECTIONS // 5
     assert [say(one) for one in held] == list(held.values())

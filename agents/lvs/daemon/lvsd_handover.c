@@ -13,21 +13,15 @@
 #include <unistd.h>
 
 #include "lvs_clock.h"
+#include "lvs_ipvs_conns.h"
 
 #define PUBLISH_MS 2000
 #define REPLAY_PAUSE_MS 1000
 #define REPLAY_REST 9 /* times the duration of a replay: replays take a tenth of a processor at most */
 #define BIND_MS 200 /* after the start: the backup sync daemon has read what was sent before */
 #define BIND_POLL_MS 50
+#define BIND_RETRY_MS 1000
 #define STATES_MAX (16u << 20)
-
-static void send_connections(const struct lvsd *l, const struct lvsd_peers *peers)
-{
-	if (l->binding)
-		lvsd_peers_bind(peers, lvs_core_have(l->core));
-	else
-		lvsd_peers_stream(peers, lvs_core_have(l->core));
-}
 
 static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
 {
@@ -38,16 +32,23 @@ static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	peers.fd = dup2(peers.fd, 0);
 	closefrom(1);
-	send_connections(l, &peers);
-	if (!l->binding)
-		(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
+	if (l->binding)
+		_exit(-lvsd_peers_bind(&peers, lvs_core_have(l->core)));
+	lvsd_peers_stream(&peers, lvs_core_have(l->core));
+	(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
 	_exit(0);
 }
 
 static void reap_replayer(struct lvsd *l)
 {
-	if (l->replayer > 0 && waitpid(l->replayer, NULL, WNOHANG) != 0)
-		l->replayer = 0;
+	int status = 0;
+	pid_t ended = l->replayer > 0 ? waitpid(l->replayer, &status, WNOHANG) : 0;
+
+	if (!ended)
+		return;
+	l->replayer = 0;
+	if (l->binding)
+		l->bind_error = ended > 0 && WIFEXITED(status) ? -WEXITSTATUS(status) : -ECANCELED;
 }
 
 void lvsd_handover_end_replay(struct lvsd *l)
@@ -68,12 +69,16 @@ static void replay(struct lvsd *l)
 		l->replayer = fork();
 		if (l->replayer == 0)
 			be_replayer(l);
-		if (l->replayer < 0)
-			send_connections(l, &l->peers);
+		if (l->replayer < 0 && l->binding)
+			l->bind_error = -errno;
+		else if (l->replayer < 0)
+			lvsd_peers_stream(&l->peers, lvs_core_have(l->core));
 	}
 	l->replayed_ms = lvs_now_ms();
 	lvsd_handover_publish(l);
 }
+
+static void begin_binding(struct lvsd *l);
 
 /* The replay that follows also answers the standbys that have asked meanwhile. */
 static void await_binding(struct lvsd *l)
@@ -83,7 +88,12 @@ static void await_binding(struct lvsd *l)
 		lvsd_timer_set(l, &l->replay_timer, lvs_now_ms() + BIND_POLL_MS, await_binding);
 		return;
 	}
+	if (l->bind_error && l->peers.fd >= 0) {
+		lvsd_timer_set(l, &l->replay_timer, lvs_now_ms() + BIND_RETRY_MS, begin_binding);
+		return;
+	}
 	l->binding = false;
+	l->bind_error = 0;
 	replay(l);
 }
 
@@ -198,6 +208,16 @@ static void set_sync_fault(struct lvsd *l, const char *text)
 	lvsd_changed(l);
 }
 
+static void explain_bind_error(const struct lvsd *l, struct clu_buf *why)
+{
+	clu_buf_printf(why, "inherited connections cannot be bound to their servers: %s; those of a tunnel hang, and no drain ends; ",
+		strerror(-l->bind_error));
+	if (l->bind_error == -EPERM)
+		clu_buf_printf(why, "let UDP port %d out on %s in the firewall\n", LVS_SYNC_PORT, l->peers.iface);
+	else
+		clu_buf_str(why, "lvsd keeps trying\n");
+}
+
 /* Follows a device that was missing or is made anew, and the key file, as the standbys do. */
 static void send_states(struct lvsd *l, const struct clu_buf *states)
 {
@@ -219,6 +239,8 @@ static void send_states(struct lvsd *l, const struct clu_buf *states)
 		/* Routers of one machine share the kernel's daemons, and another one may have stopped them. */
 		if (l->director->ops->sync)
 			(void)start_sync(l, &why);
+		if (!why.len && l->bind_error)
+			explain_bind_error(l, &why);
 	}
 	set_sync_fault(l, clu_buf_text(&why));
 	clu_buf_free(&why);
@@ -255,7 +277,7 @@ void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct 
 		return;
 	if (lvsd_peers_open(&peers, settings, &why) >= 0 && d->ops->read(d, t, false, &found, &why) >= 0) {
 		lvsd_peers_snapshot(&peers, &found, &messages);
-		lvsd_peers_replay(&peers, &messages, true);
+		(void)lvsd_peers_replay(&peers, &messages, true); /* the next router asks for the stored ones */
 		if (lvsd_file_write(name, LVSD_CONNECTIONS, &messages) < 0)
 			clu_buf_str(&why, "connections cannot be stored; only routers that stand by already get them\n");
 	}

@@ -27,6 +27,8 @@
 #define ANSWER_MS 500 /* without any answer by then, nobody knows anything */
 #define REPLAY_MS 5000
 #define CONNECTION_LIST "/proc/net/ip_vs_conn_sync"
+#define UDP_SOCKET_LIST "/proc/net/udp"
+#define SYNC_DAEMON_MS 5000
 #define SNAPSHOT_MAX (64u << 20)
 #define STREAM_PART 40000 /* bytes: a little more than one burst */
 #define LIST_PAGE_MAX 65536 /* one read gives the whole lines that fit into a page of the kernel */
@@ -263,16 +265,16 @@ bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states)
 }
 
 /*
- * Adds the messages for the next page of the list. False: the list has ended.
+ * Adds the messages for the next page of the list. Returns 1, 0 at the end of the list, or a negative errno.
  * bound: if not NULL, only inherited connections that it lacks are added, and it gets their keys.
  */
-static bool read_page(const struct lvsd_peers *p, const struct lvs_table *t, int list, json_t *bound, struct lvs_sync_messages *m)
+static int read_page(const struct lvsd_peers *p, const struct lvs_table *t, int list, json_t *bound, struct lvs_sync_messages *m)
 {
 	char page[LIST_PAGE_MAX + 1], key[LVS_SYNC_KEY_MAX], *rest = page;
 	ssize_t n = read(list, page, LIST_PAGE_MAX);
 
 	if (n <= 0)
-		return false;
+		return n < 0 ? -errno : 0;
 	page[n] = '\0';
 	for (const char *line; (line = strsep(&rest, "\n")) != NULL;) {
 		size_t before = m->bytes.len;
@@ -283,7 +285,7 @@ static bool read_page(const struct lvsd_peers *p, const struct lvs_table *t, int
 		if (bound && m->bytes.len > before)
 			(void)json_object_set_new(bound, key, json_true()); /* without memory it is sent again */
 	}
-	return true;
+	return m->bytes.error ? -ENOMEM : 1;
 }
 
 void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret)
@@ -294,63 +296,104 @@ void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, 
 	clu_buf_free(ret);
 	if (list < 0)
 		return;
-	while (m.bytes.len < SNAPSHOT_MAX && read_page(p, t, list, NULL, &m))
+	while (m.bytes.len < SNAPSHOT_MAX && read_page(p, t, list, NULL, &m) > 0)
 		continue;
 	*ret = m.bytes;
 	close(list);
 }
 
-void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too)
+int lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too)
 {
 	struct sockaddr_in to = group_at(LVS_SYNC_PORT);
 	size_t at = 0, len;
 	int loop = here_too;
 
-	(void)setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_LOOP, &loop, sizeof(loop));
+	if (setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_LOOP, &loop, sizeof(loop)) < 0)
+		return -errno;
 	for (unsigned sent = 1; (len = lvs_sync_message_len(clu_buf_text(messages) + at, messages->len - at)) > 0; at += len) {
 		if (sendto(p->fd, messages->data + at, len, 0, (struct sockaddr *)&to, sizeof(to)) < 0)
-			break; /* no link: nobody can be reached */
+			return -errno;
 		if (sent++ % BURST == 0)
 			(void)poll(NULL, 0, 1);
 	}
+	return 0;
 }
 
-/* A message overwrites the state of its connection, so each page is sent as soon as it is read. False: nothing was sent. */
-static bool send_list(const struct lvsd_peers *p, const struct lvs_table *t, json_t *bound)
+/* 1: the socket of this machine's backup sync daemon holds messages. 0: it is empty. -ESRCH: there is no such socket. */
+static int sync_daemon_is_busy(void)
+{
+	FILE *sockets = fopen(UDP_SOCKET_LIST, "re");
+	char line[256], port[8], queued[16];
+	int r = -ESRCH;
+
+	if (!sockets)
+		return -errno;
+	while (r <= 0 && fgets(line, sizeof(line), sockets)) {
+		if (sscanf(line, "%*s %*[^:]:%7s %*s %*s %*[^:]:%15s", port, queued) == 2 && strtoul(port, NULL, 16) == LVS_SYNC_PORT)
+			r = strtoul(queued, NULL, 16) > 0;
+	}
+	(void)fclose(sockets);
+	return r;
+}
+
+/* A full socket drops messages, and the sender gets no error. */
+static int await_sync_daemon(void)
+{
+	uint64_t end = lvs_now_ms() + SYNC_DAEMON_MS;
+	int r;
+
+	while ((r = sync_daemon_is_busy()) > 0 && lvs_now_ms() < end)
+		(void)poll(NULL, 0, 1);
+	return r > 0 ? -ETIMEDOUT : r;
+}
+
+/*
+ * A message overwrites the state of its connection, so each page is sent as soon as it is read.
+ * Returns 1, 0 if there was nothing to send, or a negative errno.
+ */
+static int send_list(const struct lvsd_peers *p, const struct lvs_table *t, json_t *bound)
 {
 	struct lvs_sync_messages m = { CLU_BUF_INIT, 0 };
-	int list = open(CONNECTION_LIST, O_RDONLY | O_CLOEXEC);
+	int list = open(CONNECTION_LIST, O_RDONLY | O_CLOEXEC), r = 0;
 	size_t sent = 0, pause_at = STREAM_PART;
 
 	if (list < 0)
-		return false;
-	while (read_page(p, t, list, bound, &m)) {
-		lvsd_peers_replay(p, &m.bytes, bound != NULL);
+		return -errno;
+	while (r >= 0 && (r = read_page(p, t, list, bound, &m)) > 0) {
+		r = lvsd_peers_replay(p, &m.bytes, bound != NULL);
 		sent += m.bytes.len;
 		clu_buf_free(&m.bytes);
-		if (sent >= pause_at) {
+		if (r >= 0 && sent >= pause_at) {
 			(void)poll(NULL, 0, 1);
+			r = bound ? await_sync_daemon() : 0;
 			pause_at = sent + STREAM_PART;
 		}
 	}
+	clu_buf_free(&m.bytes);
 	close(list);
-	return sent > 0;
+	if (r >= 0 && bound && sent > 0)
+		r = await_sync_daemon();
+	return r < 0 ? r : sent > 0;
 }
 
 void lvsd_peers_stream(const struct lvsd_peers *p, const struct lvs_table *t)
 {
-	(void)send_list(p, t, NULL);
+	(void)send_list(p, t, NULL); /* standby processes ask again */
 }
 
 /*
  * The list skips lines while other connections expire, and does not tell which are bound. So it is read until it shows
  * nothing new. No connection is sent twice: one that has closed or was replaced since its line was read would be revived.
  */
-void lvsd_peers_bind(const struct lvsd_peers *p, const struct lvs_table *t)
+int lvsd_peers_bind(const struct lvsd_peers *p, const struct lvs_table *t)
 {
 	json_t *bound = json_object();
+	int r = bound ? 0 : -ENOMEM;
 
-	for (unsigned pass = 0, quiet = 0; bound && pass < BIND_PASSES_MAX && quiet < BIND_QUIET_PASSES; pass++)
-		quiet = send_list(p, t, bound) ? 0 : quiet + 1;
+	for (unsigned pass = 0, quiet = 0; r >= 0 && pass < BIND_PASSES_MAX && quiet < BIND_QUIET_PASSES; pass++) {
+		r = send_list(p, t, bound);
+		quiet = r ? 0 : quiet + 1;
+	}
 	json_decref(bound);
+	return r < 0 ? r : 0;
 }

@@ -54,10 +54,10 @@ bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states);
 /* The kernel's connections of these services as sync messages. */
 void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret);
 /* Sends such messages to the backup sync daemons of the other machines, and with here_too to this machine's. */
-void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too);
+int lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too);
 /* Both for the other machines, a page at a time: a connection that has ended meanwhile is not sent. */
 void lvsd_peers_stream(const struct lvsd_peers *p, const struct lvs_table *t);
-/* Sends each inherited connection once to this machine too. Its kernel then binds it to its server. */
-void lvsd_peers_bind(const struct lvsd_peers *p, const struct lvs_table *t);
+/* Sends each inherited connection once to this machine too. Its kernel then binds it to its server. 0 or -errno. */
+int lvsd_peers_bind(const struct lvsd_peers *p, const struct lvs_table *t);
 
 #endif

@@ -71,6 +71,7 @@ struct lvsd {
 	uint64_t states_version, replayed_ms;
 	pid_t replayer; /* the child that sends the connections; not above 0 = none */
 	bool binding; /* the kernel's counts still lack inherited connections */
+	int bind_error; /* of the last attempt to bind them: a negative errno, or 0 */
 	char sync_fault[256]; /* why states do not leave this router; "" = they do, or without syncdaemon */
 	uint64_t standby_wall_ms; /* when a standby last asked; 0 = never */
 	bool states_unsaved; /* the state file could not be written */

@@ -60,7 +60,7 @@ static void answer(struct standby *s)
 	if (!s->last_router || now - s->begin_ms > LVSD_HANDOVER_MS || now - s->answered_ms < ANSWER_PAUSE_MS)
 		return;
 	lvsd_peers_send(&s->peers, LVSD_MSG_WAIT, NULL);
-	lvsd_peers_replay(&s->peers, &s->connections, true);
+	(void)lvsd_peers_replay(&s->peers, &s->connections, true);
 	lvsd_peers_send(&s->peers, LVSD_MSG_FINAL, clu_buf_text(&s->states));
 	s->answered_ms = lvs_now_ms();
 }

@@ -262,8 +262,8 @@ static int finish(const struct options *o)
 				" \"lvsadm disable\"\n",
 			o->server, (long long)open);
 	if (unsure)
-		fprintf(stderr, "lvsadm: %s may still have connections and stays drained: the router has just started, and is still"
-				" counting them; wait longer\n",
+		fprintf(stderr, "lvsadm: %s may still have connections and stays drained: the router has not counted the inherited"
+				" ones yet; wait longer, and look for a sync fault in \"lvsd --status\"\n",
 			o->server);
 	if (open || unsure)
 		code = open < 0 ? LVSD_FAILED : EXIT_STILL_OPEN;

@@ -134,6 +134,8 @@ static const char *harm_of(const Hawser__RgFinding *f)
 	switch (f->answer) {
 	case CLU_A_LOOPBACK:
 		return "unreachable";
+	case CLU_A_DEAD_LINK:
+		return "dead-link";
 	case CLU_A_COVERS:
 		return "covers";
 	case CLU_A_READ:
@@ -278,7 +280,8 @@ bool status_start_would_fail(const json_t *findings, const char *service, const 
 	EACH(f, findings) {
 		if (!text_is(f, "service", service) || !text_is(f, "node", node) || *text_of(f, "file"))
 			continue;
-		clu_buf_printf(ret, "%s would fail to start on %s: %s; %s", service, node, text_of(f, "why"),
+		clu_buf_printf(ret, "%s would %s on %s: %s; %s", service,
+			text_is(f, "harm", "dead-link") ? "be out of its clients' reach" : "fail to start", node, text_of(f, "why"),
 			text_of(f, "remedy"));
 		return true;
 	}

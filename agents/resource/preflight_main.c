@@ -157,10 +157,22 @@ static enum clu_answer idle_address(void)
 	return ip_belongs_to_node(network, &p.address) ? CLU_A_PRESENT : CLU_A_ACTIVE;
 }
 
+/* With a device, the agent may set up a network that the node lacks. */
+static enum clu_answer ocf_link(const struct ip_params *p)
+{
+	struct hwip_link link;
+	unsigned prefix;
+	int r = p->only ? hwip_link_get(network, p->only, 0, &link, NULL, 0)
+			: hwip_choose(network, &p->address, &(struct hwip_choice){ .need_carrier = true }, &link, &prefix, NULL, 0);
+
+	if (r == -ENOLINK || r == -ENETDOWN || (r >= 0 && !(link.up && link.running)))
+		return CLU_A_DEAD_LINK;
+	return r < 0 ? CLU_A_UNKNOWN : CLU_A_PRESENT;
+}
+
 /* By the function with which the agent "ip" chooses the interface. */
 static enum clu_answer address(void)
 {
-	const bool link_only = ip_parameter("link_only") != NULL;
 	struct hwip_choice choice;
 	struct hwip_link link;
 	struct ip_params p;
@@ -169,13 +181,15 @@ static enum clu_answer address(void)
 
 	if (!read_address(&p))
 		return CLU_A_UNKNOWN;
-	if (!link_only && ip_belongs_to_node(network, &p.address))
+	if (ip_parameter("link_only"))
+		return ocf_link(&p);
+	if (ip_belongs_to_node(network, &p.address))
 		return CLU_A_OWN_ADDRESS;
 	choice = (struct hwip_choice){ .only = p.only, .need_carrier = p.monitor_link };
 	r = hwip_choose(network, &p.address, &choice, &link, &prefix, NULL, 0);
 	if (r == -ENOLINK || r == -ENETDOWN)
 		return r == -ENOLINK ? CLU_A_NO_CARRIER : CLU_A_LINK_DOWN;
-	if (r == -ENODEV && !link_only && hwip_find(network, &p.address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL)
+	if (r == -ENODEV && hwip_find(network, &p.address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL)
 		return CLU_A_MISSING;
 	return r < 0 ? CLU_A_UNKNOWN : CLU_A_PRESENT;
 }

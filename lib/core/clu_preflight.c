@@ -160,6 +160,9 @@ bool clu_preflight_fault(const struct clu_preflight_result *r, struct clu_buf *w
 		{ CLU_A_ROUTER_REFUSES, "is refused by lvsd", "correct it; lvsd --test-start -c FILE names the line" },
 		{ CLU_A_LINK_DOWN, "has its interface down", "bring the interface up" },
 		{ CLU_A_NO_CARRIER, "has no link", "check the cable and the switch" },
+		{ CLU_A_DEAD_LINK, "has no link",
+			"check the interface, the cable and the switch; clusvcadm -r moves a service off this node, and a <track> "
+			"of the link keeps it off" },
 		{ CLU_A_IN_USE, "holds the data of a running process", "stop that process, and keep it from starting by itself" },
 		{ CLU_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
 		{ CLU_A_ACTIVE, "is active outside of the cluster's control",

@@ -28,7 +28,7 @@ enum clu_question {
 	CLU_Q_FSTYPE = 't',
 	CLU_Q_VOLUME_GROUP = 'g', /* its name, its enum clu_group_flag, and the lv_name of an <lvm> */
 	CLU_Q_DRBD = 'r', /* the name of a resource */
-	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE; with link_only=1 only a dead link is a fault */
+	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE; with link_only=1 the only fault is CLU_A_DEAD_LINK */
 	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
 	CLU_Q_ROUTER_ADDRESSES = 'O', /* a service: its routers have no earlier address */
 	CLU_Q_USER = 'u',
@@ -95,6 +95,7 @@ enum clu_answer {
 	CLU_A_FOREIGN_ADDRESS = 'A', /* a server would listen on an address that nothing here brings; the detail has it */
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
+	CLU_A_DEAD_LINK = 'D', /* either of those, for an agent that starts without a link */
 	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */
 	CLU_A_READ = 'r', /* other services read the files in the mount point; the detail lists them */
 	CLU_A_COVERS = 'v', /* the same, and the mount is there already */

@@ -33,9 +33,30 @@ def test_an_address_on_a_dead_link_is_a_problem():
             wait_for(lambda: problems() == "No problems.\n", problems, timeout=60, every=0.3)
             node.cut(3)
             wait_for(lambda: "the network of 10.77.3.200 has no link" in problems(), problems, timeout=20, every=0.3)
-            assert ("fault: vip runs on %s" if node.name == owner else "warning: %s could not run vip") % node.name \
-                in problems()
+            assert ("fault: vip runs on " if node.name == owner else "could reach vip on ") + node.name in problems()
+            assert "the network of 10.99.0.1 has no link" in problems()
             assert ("10.77.3.201 has no link" in problems()) == (node.name == late)
             node.mend(3)
         wait_for(lambda: problems() == "No problems.\n", problems, timeout=60, every=0.3)
         assert cluster.wait_service("service:vip").owner == owner
+
+
+def test_the_fault_follows_the_service_and_the_forecast_is_true():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=SERVICE)
+    cluster = lab_cluster.make(2, conf, scripts=["late"])
+    with cluster.lab as lab:
+        def unfit():
+            """On a terminal clustat shows the last check. --problems would begin a new one."""
+            return "fault: vip runs on" in good.run("script", "-qec", "clustat", "/dev/null", timeout=30).out
+
+        cluster.start()
+        owner = cluster.wait_service("service:vip").owner
+        good, dead = sorted(lab.nodes, key=lambda node: node.name != owner)
+        dead.cut(3)
+        wait_for(lambda: "10.77.3.200 has no link" in good.run("clustat", "--problems", timeout=30).out, "the warning")
+        forecast = good.run("clustat", "--survival", timeout=30).out
+        assert "no client could reach it there" in forecast and "would fail" not in forecast
+        good.run("clusvcadm", "-r", "vip", "-m", dead.name, timeout=60, check=True)
+        wait_for(unfit, "the fault")
+        good.run("clusvcadm", "-r", "vip", "-m", good.name, timeout=60, check=True)
+        wait_for(lambda: not unfit(), "the fault to end")

@@ -220,13 +220,9 @@ static void add_finding(struct rg *rg, struct findings *all, const char *svc, co
 static void add_fault(struct rg *rg, const struct rg_requirement *q, struct findings *all)
 {
 	bool has_subject = is_compared(q) || q->answer == CLU_A_AT_BOOT || q->answer == CLU_A_ACTIVE;
-	const char *subject = has_subject ? q->subject : "";
 
-	/* An agent that needs no link does not fail, but no client reaches the service. */
-	if (q->uncertain && (q->answer == CLU_A_NO_CARRIER || q->answer == CLU_A_LINK_DOWN) && runs_here(rg, q))
-		subject = CLU_FOUND_UNFIT_OWNER;
 	if (is_shown(rg, q) && (rg_requirement_fault(q, &all->why, &all->remedy) || is_compared(q)))
-		add_finding(rg, all, q->svc, subject, q);
+		add_finding(rg, all, q->svc, has_subject ? q->subject : "", q);
 }
 
 static void add_presence(struct rg *rg, unsigned at, struct findings *all)
@@ -623,14 +619,27 @@ bool rg_preflight_pending(const struct rg *rg)
 	return rg->preflight->asking;
 }
 
-const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t nodeid)
+static const char *first_fault(const struct rg *rg, const char *svc, uint32_t nodeid, bool dead_link)
 {
 	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
 
-	for (size_t i = 0; result && i < result->n_findings; i++)
-		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc))
-			return result->findings[i]->why;
+	for (size_t i = 0; result && i < result->n_findings; i++) {
+		const Hawser__RgFinding *f = result->findings[i];
+
+		if (*f->why && !*f->file && (f->answer == CLU_A_DEAD_LINK) == dead_link && !strcmp(f->svc, svc))
+			return f->why;
+	}
 	return NULL;
+}
+
+const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t nodeid)
+{
+	return first_fault(rg, svc, nodeid, false);
+}
+
+const char *rg_preflight_dead_link(const struct rg *rg, const char *svc, uint32_t nodeid)
+{
+	return first_fault(rg, svc, nodeid, true);
 }
 
 const char *rg_preflight_remedy(const struct rg *rg, const struct rg_obstacle *o)

@@ -21,6 +21,7 @@ void rg_preflight_ask_all(struct rg *rg); /* every member checks now */
 bool rg_preflight_pending(const struct rg *rg); /* a member has not answered that yet */
 const Hawser__RgPreflight *rg_preflight_of(const struct rg *rg, uint32_t nodeid); /* of a member; NULL: none */
 const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t nodeid); /* the first one; NULL: none */
+const char *rg_preflight_dead_link(const struct rg *rg, const char *svc, uint32_t nodeid); /* the same; it fails no start */
 const char *rg_preflight_remedy(const struct rg *rg, const struct rg_obstacle *o); /* of what is active there */
 uint64_t rg_maintenance_since_us(const struct rg *rg); /* the earliest that a member has seen; 0: it is off */
 

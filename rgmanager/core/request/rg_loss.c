@@ -87,6 +87,9 @@ static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f.from = from;
 	f.to = to;
 	f.proven = rg_ids_has(&was->local->uptime.ran_on, to);
+	if (to && rg_preflight_dead_link(rg, was->name, to))
+		clu_buf_printf(why, "%sno client could reach it there: %s", why->len ? "; " : "",
+			rg_preflight_dead_link(rg, was->name, to));
 	if (to && !why->len && rg_obstacle_at(was, to, RG_FILES_COVERED))
 		clu_buf_str(why, rg_obstacle_at(was, to, RG_FILES_COVERED)->why);
 	for (unsigned i = 0; to && i < s->n_obstacles && !why->len; i++)

@@ -63,11 +63,15 @@ static uint32_t reference_node(const struct rg *rg, const Hawser__RgFinding *f)
 static void add_checked(const struct rg *rg, const Hawser__RgPreflight *result, struct findings *all)
 {
 	for (size_t i = 0; i < result->n_findings && all->n < MAX_FINDINGS; i++) {
-		const Hawser__RgFinding *f = result->findings[i];
-		uint32_t other = *f->why ? 0 : reference_node(rg, f);
+		Hawser__RgFinding f = *result->findings[i];
+		const struct rg_svc *s = f.answer == CLU_A_DEAD_LINK ? rg_svc_find(&rg->cluster, f.svc) : NULL;
+		uint32_t other = *f.why ? 0 : reference_node(rg, &f);
 
-		if (*f->why || same_file(rg, other, f)->digest != f->digest)
-			add(all, *f, result->nodeid, other);
+		/* The service may have moved since the check. */
+		if (s && s->state == RG_STARTED && s->owner == result->nodeid)
+			f.file = (char *)CLU_FOUND_UNFIT_OWNER;
+		if (*f.why || same_file(rg, other, &f)->digest != f.digest)
+			add(all, f, result->nodeid, other);
 	}
 }
 

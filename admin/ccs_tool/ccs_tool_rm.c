@@ -201,13 +201,27 @@ static int del_domain(struct ccs_edit *e)
 	return drop(e, "failoverdomains", "failoverdomain", "name");
 }
 
+static bool lacks_member(const struct ccs_edit *e)
+{
+	const xmlNode *nodes = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "clusternodes");
+	unsigned n = 0;
+
+	for (const xmlNode *k = nodes ? nodes->children : NULL; k; k = k->next)
+		n += k->type == XML_ELEMENT_NODE && !strcmp((const char *)k->name, "clusternode");
+	return ccs_tool_members().n < n;
+}
+
 static int maintenance(struct ccs_edit *e)
 {
 	xmlNode *rm = ccs_doc_section(&e->d, "rm");
 	const char *mode = ccs_doc_attr(rm, "maintenance");
+	bool stays_on = !strcmp(mode, "1") && !strcmp(e->words[0], "on"), stays_off = !*mode && !strcmp(e->words[0], "off");
 
-	/* With a base version, the document is the one in force. */
-	if (e->base_version && (*mode ? !strcmp(mode, "1") && !strcmp(e->words[0], "on") : !strcmp(e->words[0], "off"))) {
+	/*
+	 * With a base version, the document is the one in force. An absent node may have an update that ends the mode.
+	 * It brings that along, unless the members have made an update of their own.
+	 */
+	if (e->base_version && (stays_off || (stays_on && !lacks_member(e)))) {
 		puts("Unchanged.");
 		return 1;
 	}

@@ -260,17 +260,23 @@ def blocked_binding(router: str) -> Iterator[None]:
     def drain(limit: str) -> subprocess.CompletedProcess[str]:
         return run(router, "lvsadm", "drain", idle, "--wait", "--max", limit, check=False)
 
+    def status() -> str:
+        return run(router, "lvsd", "--status", check=False).stdout
+
     idle = NAT + "-9000/nat1"
-    run(router, "nft", "add table out; add chain out bind { type filter hook output priority 0; };"
-        "add rule out bind udp sport 8847 udp dport 8848 drop")
+    run(router, "nft", "add table wall; add chain wall leaving { type filter hook output priority 0; };"
+        "add rule wall leaving udp sport 8847 udp dport 8848 drop;"
+        "add chain wall arriving { type filter hook input priority 0; };"
+        "add rule wall arriving ip saddr 10.60.0.%d udp dport 8848 drop" % HOSTS[router][60])
     yield
-    wait_for(lambda: "let UDP port 8848 out on eth60" in run(router, "lvsd", "--status", check=False).stdout,
-             router + " to report its firewall")
+    wait_for(lambda: "let UDP port 8848 out on eth60" in status(), router + " to report its output rule")
+    run(router, "nft", "flush chain wall leaving")
+    wait_for(lambda: "let UDP port 8848 in on eth60" in status(), router + " to report its input rule")
     early = drain("1s")
     assert early.returncode == 4 and "may still have connections" in early.stderr, early
-    run(router, "nft", "delete table out")
+    run(router, "nft", "delete table wall")
     assert drain("120s").returncode == 0
-    wait_for(lambda: "8848" not in run(router, "lvsd", "--status", check=False).stdout, "the fault to end")
+    wait_for(lambda: "port 8848" not in status(), "the fault to end")
     run(router, "lvsadm", "enable", idle)
 
 

@@ -465,8 +465,7 @@ static int on_kernel(struct lvs_core *c, const struct lvs_event *ev, struct clu_
 		c->differs = true;
 		c->pause_ms = 0;
 	}
-	if (!ev->binding)
-		lvs_drain_counted(c, ev->u.kernel, ev->now_ms, notes);
+	lvs_drain_counted(c, ev, notes);
 	lvs_real_counted(c, ev->u.kernel, notes);
 	if (c->dirty)
 		c->pause_ms = 0;

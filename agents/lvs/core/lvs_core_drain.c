@@ -212,8 +212,10 @@ int lvs_drain_put(struct lvs_core *c, uint64_t now_ms, struct lvs_table *t)
 }
 
 /* Why it may go now, or NULL. */
-static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const struct lvs_dest *found, uint64_t now_ms)
+static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const struct lvs_dest *found, const struct lvs_event *ev)
 {
+	uint64_t now_ms = ev->now_ms;
+
 	if (!found)
 		return l->holding ? NULL : "it is no longer in the kernel";
 	if (found->counts.packets != l->dest.counts.packets)
@@ -222,19 +224,19 @@ static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const 
 	/* Counts prove nothing while the kernel may still give it new connections. */
 	if (l->holding || found->weight)
 		return NULL;
-	if (!found->counts.open && (!found->counts.closing || now_ms - l->quiet_ms >= QUIET_MS))
+	if (!ev->binding && !found->counts.open && (!found->counts.closing || now_ms - l->quiet_ms >= QUIET_MS))
 		return "it is idle";
 	return now_ms - l->since_ms >= (uint64_t)c->conf->drain_timeout_s * 1000 ? "drain_timeout has passed" : NULL;
 }
 
-void lvs_drain_counted(struct lvs_core *c, const struct lvs_table *kernel, uint64_t now_ms, struct clu_out *notes)
+void lvs_drain_counted(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes)
 {
 	char rip[LVS_ADDR_TEXT], service[LVS_SVC_TEXT];
 	unsigned kept = 0;
 
 	for (unsigned i = 0; i < c->n_leavers; i++) {
 		struct lvs_leaver *l = &c->leavers[i];
-		const char *why = may_go(c, l, lvs_svc_find(lvs_table_find(kernel, &l->svc), &l->dest), now_ms);
+		const char *why = may_go(c, l, lvs_svc_find(lvs_table_find(ev->u.kernel, &l->svc), &l->dest), ev);
 
 		if (!why) {
 			c->leavers[kept++] = *l;

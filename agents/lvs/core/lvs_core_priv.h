@@ -103,6 +103,6 @@ int lvs_drain_collect(const struct lvs_core *c, const struct lvs_conf *conf, uin
 /* Adds the leavers to a table that holds the configured servers. 0 or -ENOMEM. */
 int lvs_drain_put(struct lvs_core *c, uint64_t now_ms, struct lvs_table *t);
 /* Drops the leavers that are idle by the kernel's counts, or have had their time. */
-void lvs_drain_counted(struct lvs_core *c, const struct lvs_table *kernel, uint64_t now_ms, struct clu_out *notes);
+void lvs_drain_counted(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes);
 
 #endif

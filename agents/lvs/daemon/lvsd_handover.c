@@ -210,9 +210,12 @@ static void set_sync_fault(struct lvsd *l, const char *text)
 
 static void explain_bind_error(const struct lvsd *l, struct clu_buf *why)
 {
-	clu_buf_printf(why, "inherited connections cannot be bound to their servers: %s; those of a tunnel hang, and no drain ends; ",
-		strerror(-l->bind_error));
-	if (l->bind_error == -EPERM)
+	clu_buf_printf(why, "inherited connections cannot be bound to their servers: %s; those of a tunnel hang, and drains wait; ",
+		l->bind_error == -ENOMSG ? "sync messages are lost" : strerror(-l->bind_error));
+	if (l->bind_error == -ENOMSG)
+		clu_buf_printf(why, "let UDP port %d in on %s in the firewall, also from this router's own address\n", LVS_SYNC_PORT,
+			l->peers.iface);
+	else if (l->bind_error == -EPERM)
 		clu_buf_printf(why, "let UDP port %d out on %s in the firewall\n", LVS_SYNC_PORT, l->peers.iface);
 	else
 		clu_buf_str(why, "lvsd keeps trying\n");

@@ -29,6 +29,7 @@
 #define CONNECTION_LIST "/proc/net/ip_vs_conn_sync"
 #define UDP_SOCKET_LIST "/proc/net/udp"
 #define SYNC_DAEMON_MS 5000
+#define PROBE_MS 1000
 #define SNAPSHOT_MAX (64u << 20)
 #define STREAM_PART 40000 /* bytes: a little more than one burst */
 #define LIST_PAGE_MAX 65536 /* one read gives the whole lines that fit into a page of the kernel */
@@ -347,6 +348,31 @@ static int await_sync_daemon(void)
 	return r > 0 ? -ETIMEDOUT : r;
 }
 
+/* The firewall may drop what a router sends to itself, and the sender gets no error. -ENOMSG: an empty message was lost. */
+static int probe_loop(const struct lvsd_peers *p)
+{
+	struct sockaddr_in group = group_at(LVS_SYNC_PORT);
+	struct pollfd in = { .fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), .events = POLLIN };
+	struct clu_buf probe = CLU_BUF_INIT;
+	uint64_t begin = lvs_now_ms(), waited;
+	bool arrived = false;
+	int one = 1, r;
+
+	if (in.fd < 0)
+		return -errno;
+	lvs_sync_empty_message(p->id, &probe);
+	if (setsockopt(in.fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) < 0 ||
+		bind(in.fd, (struct sockaddr *)&group, sizeof(group)) < 0)
+		r = -errno;
+	else
+		r = lvsd_peers_replay(p, &probe, true);
+	while (r >= 0 && !arrived && (waited = lvs_now_ms() - begin) < PROBE_MS && poll(&in, 1, (int)(PROBE_MS - waited)) > 0)
+		arrived = recv(in.fd, NULL, 0, MSG_TRUNC | MSG_DONTWAIT) == (ssize_t)probe.len;
+	clu_buf_free(&probe);
+	close(in.fd);
+	return r < 0 || arrived ? r : -ENOMSG;
+}
+
 /*
  * A message overwrites the state of its connection, so each page is sent as soon as it is read.
  * Returns 1, 0 if there was nothing to send, or a negative errno.
@@ -360,7 +386,10 @@ static int send_list(const struct lvsd_peers *p, const struct lvs_table *t, json
 	if (list < 0)
 		return -errno;
 	while (r >= 0 && (r = read_page(p, t, list, bound, &m)) > 0) {
-		r = lvsd_peers_replay(p, &m.bytes, bound != NULL);
+		if (bound && m.bytes.len && !sent)
+			r = probe_loop(p);
+		if (r >= 0)
+			r = lvsd_peers_replay(p, &m.bytes, bound != NULL);
 		sent += m.bytes.len;
 		clu_buf_free(&m.bytes);
 		if (r >= 0 && sent >= pause_at) {

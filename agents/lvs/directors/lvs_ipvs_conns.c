@@ -169,6 +169,13 @@ void lvs_sync_add(struct lvs_sync_messages *m, const char *line, const struct lv
 	append(m, &entry, &c, sync_id);
 }
 
+void lvs_sync_empty_message(unsigned sync_id, struct clu_buf *ret)
+{
+	struct sync_header h = { .sync_id = (uint8_t)sync_id, .size = htons(sizeof(h)), .version = 1 };
+
+	clu_buf_append(ret, &h, sizeof(h));
+}
+
 bool lvs_sync_is_inherited(const char *line, char ret_key[LVS_SYNC_KEY_MAX])
 {
 	char origin[8];

@@ -20,6 +20,7 @@ struct lvs_sync_messages {
 
 /* Adds the connection of one line of /proc/net/ip_vs_conn_sync, if it is open and belongs to a service of t. */
 void lvs_sync_add(struct lvs_sync_messages *m, const char *line, const struct lvs_table *t, unsigned sync_id);
+void lvs_sync_empty_message(unsigned sync_id, struct clu_buf *ret); /* a sync daemon accepts it and changes nothing */
 /* Did the connection of such a line come in a sync message? Only then can it be unbound. The key stays for its life. */
 bool lvs_sync_is_inherited(const char *line, char ret_key[LVS_SYNC_KEY_MAX]);
 /* The length of the first message; 0: there is no whole one. */

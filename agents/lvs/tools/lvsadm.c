@@ -229,7 +229,7 @@ static json_int_t count_open(const json_t *model)
 static int finish(const struct options *o)
 {
 	uint64_t begin = lvs_now_ms();
-	json_int_t open, told = 0;
+	json_int_t open, told = -1;
 	json_t *model;
 	bool unsure;
 	int code;
@@ -249,7 +249,9 @@ static int finish(const struct options *o)
 		unsure = o->wait && open == 0 && json_object_get(model, "counts_incomplete");
 		if ((open <= 0 && !unsure) || (o->max_ms && lvs_now_ms() - begin >= o->max_ms))
 			break;
-		if (open != told && !o->json)
+		if (open != told && !o->json && unsure)
+			fprintf(stderr, "%s: waiting until the router has counted its inherited connections\n", o->server);
+		else if (open != told && !o->json)
 			fprintf(stderr, "%s: waiting for %lld open connections\n", o->server, (long long)open);
 		told = open;
 	}

@@ -116,6 +116,19 @@ static void test_removed_server_drains_on_the_next_router(void **state)
 	assert_true(lvs_core_states_version(w->core) > version);
 }
 
+static void test_drain_timeout_counts_while_connections_are_not_bound(void **state)
+{
+	struct world *w = *state;
+
+	lw_configure(w, ONE("1", ""));
+	lw_configure(w, ONE("2", ""));
+	lw_check_ends(w, "10.1.0.2", true);
+	assert_int_equal(lw_weight(w, "10.1.0.1"), 0);
+	w->now += LVS_DRAIN_TIMEOUT_S * 1000;
+	lw_step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .binding = true, .u.kernel = lvs_core_have(w->core) });
+	assert_int_equal(lw_weight(w, "10.1.0.1"), -1);
+}
+
 static void test_old_server_serves_on_the_next_router_until_a_new_one_is_up(void **state)
 {
 	struct world *w = *state;
@@ -165,6 +178,7 @@ int main(void)
 		T(test_drained_server_keeps_its_connections_when_its_check_fails),
 		T(test_drain_survives_a_reload_that_changes_mark_or_port),
 		T(test_removed_server_drains_on_the_next_router),
+		T(test_drain_timeout_counts_while_connections_are_not_bound),
 		T(test_old_server_serves_on_the_next_router_until_a_new_one_is_up),
 		T(test_faulty_lines_of_removed_servers_are_ignored),
 		T(test_udp_clients_leave_a_drained_server),

@@ -272,6 +272,9 @@ def blocked_binding(router: str) -> Iterator[None]:
     wait_for(lambda: "let UDP port 8848 out on eth60" in status(), router + " to report its output rule")
     run(router, "nft", "flush chain wall leaving")
     wait_for(lambda: "let UDP port 8848 in on eth60" in status(), router + " to report its input rule")
+    # The probe has 16 bytes. Longer messages answer the standby.
+    run(router, "nft", "add rule wall leaving udp sport 8847 udp dport 8848 udp length > 16 counter")
+    wait_for(lambda: "packets 0 " not in run(router, "nft", "list chain wall leaving").stdout, "a replay")
     early = drain("1s")
     assert early.returncode == 4 and "may still have connections" in early.stderr, early
     run(router, "nft", "delete table wall")

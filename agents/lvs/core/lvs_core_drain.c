@@ -212,7 +212,8 @@ int lvs_drain_put(struct lvs_core *c, uint64_t now_ms, struct lvs_table *t)
 }
 
 /* Why it may go now, or NULL. */
-static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const struct lvs_dest *found, const struct lvs_event *ev)
+static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const struct lvs_dest *found,
+	const struct lvs_event *ev)
 {
 	uint64_t now_ms = ev->now_ms;
 

@@ -26,17 +26,22 @@
 static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
 {
 	struct lvsd_peers peers = l->peers;
-	uint64_t begin = lvs_now_ms();
+	uint64_t begin;
+	int r = 0;
 
 	(void)prctl(PR_SET_NAME, "lvs-replay");
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	peers.fd = dup2(peers.fd, 0);
 	closefrom(1);
 	if (l->binding)
-		_exit(-lvsd_peers_bind(&peers, lvs_core_have(l->core)));
-	lvsd_peers_stream(&peers, lvs_core_have(l->core));
-	(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
-	_exit(0);
+		r = lvsd_peers_bind(&peers, lvs_core_have(l->core));
+	/* Binding can fail for long. Standbys need the connections all the same. */
+	if (!l->binding || (r < 0 && l->replay_asked)) {
+		begin = lvs_now_ms();
+		lvsd_peers_stream(&peers, lvs_core_have(l->core));
+		(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
+	}
+	_exit(-r);
 }
 
 static void reap_replayer(struct lvsd *l)
@@ -69,6 +74,7 @@ static void replay(struct lvsd *l)
 		l->replayer = fork();
 		if (l->replayer == 0)
 			be_replayer(l);
+		l->replay_asked = false;
 		if (l->replayer < 0 && l->binding)
 			l->bind_error = -errno;
 		else if (l->replayer < 0)
@@ -111,8 +117,10 @@ static int32_t on_peers(int32_t fd, int32_t revents, void *data)
 	struct clu_buf states = CLU_BUF_INIT;
 	bool asked = lvsd_peers_receive(&l->peers, &states) == LVSD_MSG_ASK;
 
-	if (asked)
+	if (asked) {
 		l->standby_wall_ms = lvs_wall_ms();
+		l->replay_asked = true;
+	}
 	if (asked && !l->replay_timer.at_ms)
 		lvsd_timer_set(l, &l->replay_timer, l->replayed_ms + REPLAY_PAUSE_MS, replay);
 	clu_buf_free(&states);

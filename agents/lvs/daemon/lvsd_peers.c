@@ -330,7 +330,8 @@ static int sync_daemon_is_busy(void)
 	if (!sockets)
 		return -errno;
 	while (r <= 0 && fgets(line, sizeof(line), sockets)) {
-		if (sscanf(line, "%*s %*[^:]:%7s %*s %*s %*[^:]:%15s", port, queued) == 2 && strtoul(port, NULL, 16) == LVS_SYNC_PORT)
+		if (sscanf(line, "%*s %*[^:]:%7s %*s %*s %*[^:]:%15s", port, queued) == 2 &&
+			strtoul(port, NULL, 16) == LVS_SYNC_PORT)
 			r = strtoul(queued, NULL, 16) > 0;
 	}
 	(void)fclose(sockets);

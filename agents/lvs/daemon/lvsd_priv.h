@@ -70,6 +70,7 @@ struct lvsd {
 	struct lvsd_timer states_timer, replay_timer;
 	uint64_t states_version, replayed_ms;
 	pid_t replayer; /* the child that sends the connections; not above 0 = none */
+	bool replay_asked; /* by a standby, since the last child began */
 	bool binding; /* the kernel's counts still lack inherited connections */
 	int bind_error; /* of the last attempt to bind them: a negative errno, or 0 */
 	char sync_fault[256]; /* why states do not leave this router; "" = they do, or without syncdaemon */

@@ -89,6 +89,18 @@ static int ask(bool on, ProtobufCMessage **ret)
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
 }
 
+bool ccs_tool_warn_of_absent(void)
+{
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	struct clu_conf *in_force = NULL;
+	bool absent = ccs_tool_in_force(&in_force) == 0 && ccs_tool_members().n < clu_conf_nodes(in_force, nodes, CLU_MAX_NODES);
+
+	clu_conf_unref(in_force);
+	if (absent)
+		fputs("ccs_tool: a node is absent, so \"maintenance on\" sends a new version even if the mode is on\n", stderr);
+	return absent;
+}
+
 int ccs_tool_dry_maintenance(bool on)
 {
 	struct clu_buf text = CLU_BUF_INIT;
@@ -104,6 +116,8 @@ int ccs_tool_dry_maintenance(bool on)
 		return 1;
 	}
 	printf("Nothing is done. %s\n", ((const Hawser__RgAnswer *)m)->why);
+	if (on)
+		(void)ccs_tool_warn_of_absent();
 	r = ((const Hawser__RgAnswer *)m)->code != 0 || print_rehearsal(on) < 0;
 	protobuf_c_message_free_unpacked(m, NULL);
 	return r;

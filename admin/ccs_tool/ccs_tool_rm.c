@@ -201,16 +201,6 @@ static int del_domain(struct ccs_edit *e)
 	return drop(e, "failoverdomains", "failoverdomain", "name");
 }
 
-static bool lacks_member(const struct ccs_edit *e)
-{
-	const xmlNode *nodes = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "clusternodes");
-	unsigned n = 0;
-
-	for (const xmlNode *k = nodes ? nodes->children : NULL; k; k = k->next)
-		n += k->type == XML_ELEMENT_NODE && !strcmp((const char *)k->name, "clusternode");
-	return ccs_tool_members().n < n;
-}
-
 static int maintenance(struct ccs_edit *e)
 {
 	xmlNode *rm = ccs_doc_section(&e->d, "rm");
@@ -221,7 +211,7 @@ static int maintenance(struct ccs_edit *e)
 	 * With a base version, the document is the one in force. An absent node may have an update that ends the mode.
 	 * It brings that along, unless the members have made an update of their own.
 	 */
-	if (e->base_version && (stays_off || (stays_on && !lacks_member(e)))) {
+	if (e->base_version && (stays_off || (stays_on && !ccs_tool_warn_of_absent()))) {
 		puts("Unchanged.");
 		return 1;
 	}

@@ -46,7 +46,7 @@ def test_a_missed_update_does_not_end_a_maintenance_mode_that_was_asked_for_late
         agreed = n1.log("ccsd.log").count("ev=conf.agreed")
         lab.boot(n1)
         wait_for(lambda: n1.log("ccsd.log").count("ev=conf.agreed") > agreed, "n1 to agree with itself", timeout=90)
-        n1.run("ccs_tool", "maintenance", "on", timeout=30, check=True)
+        assert "a node is absent" in n1.run("ccs_tool", "maintenance", "on", timeout=30, check=True).err
         lab.boot(n2)
         wait_for(lambda: n1.read(lab_conf.CLUSTER_CONF) == n2.read(lab_conf.CLUSTER_CONF), "one file", timeout=90)
         assert 'maintenance="1"' in n1.read(lab_conf.CLUSTER_CONF)

@@ -281,8 +281,8 @@ bool status_start_would_fail(const json_t *findings, const char *service, const 
 		if (!text_is(f, "service", service) || !text_is(f, "node", node) || *text_of(f, "file"))
 			continue;
 		clu_buf_printf(ret, "%s would %s on %s: %s; %s", service,
-			text_is(f, "harm", "dead-link") ? "be out of its clients' reach" : "fail to start", node, text_of(f, "why"),
-			text_of(f, "remedy"));
+			text_is(f, "harm", "dead-link") ? "be out of its clients' reach" : "fail to start", node,
+			text_of(f, "why"), text_of(f, "remedy"));
 		return true;
 	}
 	return false;

@@ -138,7 +138,8 @@ static void findings(struct problems *p)
 		else if (text_is(item, "harm", "unreachable"))
 			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client can reach %s on %s", service, node);
 		else if (text_is(item, "harm", "dead-link"))
-			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client could reach %s on %s", service, node);
+			f = problem_add(p, PROBLEM_WARNING, "unreachable", about, "No client could reach %s on %s", service,
+				node);
 		else if (text_is(item, "harm", "covers"))
 			f = problem_add(p, PROBLEM_WARNING, "covers-files", about, "%s hides the files of another service on %s",
 				service, node);

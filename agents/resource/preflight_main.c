@@ -157,16 +157,24 @@ static enum clu_answer idle_address(void)
 	return ip_belongs_to_node(network, &p.address) ? CLU_A_PRESENT : CLU_A_ACTIVE;
 }
 
-/* With a device, the agent may set up a network that the node lacks. */
+/* Given a device, the agent brings it up, and may set up a network that the node lacks. Else it needs a route. */
 static enum clu_answer ocf_link(const struct ip_params *p)
 {
+	const struct hwip_choice choice = { .need_carrier = true };
 	struct hwip_link link;
 	unsigned prefix;
-	int r = p->only ? hwip_link_get(network, p->only, 0, &link, NULL, 0)
-			: hwip_choose(network, &p->address, &(struct hwip_choice){ .need_carrier = true }, &link, &prefix, NULL, 0);
+	int r = hwip_find(network, &p->address, &link, NULL, NULL, 0);
 
-	if (r == -ENOLINK || r == -ENETDOWN || (r >= 0 && !(link.up && link.running)))
+	if (r >= 0 && !link.up)
 		return CLU_A_DEAD_LINK;
+	if (p->only) {
+		if (hwip_link_get(network, p->only, 0, &link, NULL, 0) < 0 || !link.up)
+			return CLU_A_UNKNOWN;
+		return link.running ? CLU_A_PRESENT : CLU_A_DEAD_LINK;
+	}
+	r = hwip_choose(network, &p->address, &choice, &link, &prefix, NULL, 0);
+	if (r == -ENOLINK || r == -ENETDOWN)
+		return r == -ENOLINK ? CLU_A_DEAD_LINK : CLU_A_LINK_DOWN;
 	return r < 0 ? CLU_A_UNKNOWN : CLU_A_PRESENT;
 }
 

@@ -60,3 +60,20 @@ def test_the_fault_follows_the_service_and_the_forecast_is_true():
         wait_for(unfit, "the fault")
         good.run("clusvcadm", "-r", "vip", "-m", good.name, timeout=60, check=True)
         wait_for(lambda: not unfit(), "the fault to end")
+
+
+def test_an_interface_that_is_down_is_judged_as_the_agent_does():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=SERVICE)
+    cluster = lab_cluster.make(2, conf, scripts=["late"])
+    with cluster.lab as lab:
+        def problems():
+            return owner.run("clustat", "--problems", timeout=30).out
+
+        cluster.start()
+        name = cluster.wait_service("service:vip").owner
+        owner, standby = sorted(lab.nodes, key=lambda node: node.name != name)
+        standby.run("ip", "link", "set", "eth3", "down", check=True)
+        wait_for(lambda: "%s could not run vip" % standby.name in problems(), problems)
+        assert "10.77.3.200 has its interface down" in problems() and "10.99.0.1" not in problems()
+        owner.run("ip", "link", "set", "eth3", "down", check=True)
+        wait_for(lambda: "fault: vip" in problems(), problems)

@@ -107,7 +107,7 @@ static void test_removed_server_drains_on_the_next_router(void **state)
 	assert_string_equal(leaver->dest.name, "s");
 	assert_int_equal(leaver->dest.method, LVS_DIRECT);
 	/* The kernel has not bound the synced connections to it yet. */
-	w->now += 60000;
+	w->now += 30000;
 	lw_step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .binding = true, .u.kernel = lvs_core_have(w->core) });
 	assert_int_equal(lw_weight(w, "10.1.0.1"), 0);
 	version = lvs_core_states_version(w->core);
@@ -124,7 +124,7 @@ static void test_drain_timeout_counts_while_connections_are_not_bound(void **sta
 	lw_configure(w, ONE("2", ""));
 	lw_check_ends(w, "10.1.0.2", true);
 	assert_int_equal(lw_weight(w, "10.1.0.1"), 0);
-	w->now += LVS_DRAIN_TIMEOUT_S * 1000;
+	w->now += 60000;
 	lw_step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .binding = true, .u.kernel = lvs_core_have(w->core) });
 	assert_int_equal(lw_weight(w, "10.1.0.1"), -1);
 }

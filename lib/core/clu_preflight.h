@@ -95,7 +95,7 @@ enum clu_answer {
 	CLU_A_FOREIGN_ADDRESS = 'A', /* a server would listen on an address that nothing here brings; the detail has it */
 	CLU_A_LINK_DOWN = 'd',
 	CLU_A_NO_CARRIER = 'c',
-	CLU_A_DEAD_LINK = 'D', /* either of those, for an agent that starts without a link */
+	CLU_A_DEAD_LINK = 'D', /* the agent starts or runs, but no client reaches its address */
 	CLU_A_IN_USE = 'u', /* the detail is the pid, then a blank and its unit if it has one; pid 0: systemd restarts the unit */
 	CLU_A_READ = 'r', /* other services read the files in the mount point; the detail lists them */
 	CLU_A_COVERS = 'v', /* the same, and the mount is there already */

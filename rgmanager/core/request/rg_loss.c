@@ -76,6 +76,7 @@ static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was
 {
 	const struct rg_svc *s = rg_svc_find(&c->cluster, was->name);
 	uint32_t from = place_of(&rg->cluster, was), to = place_of(&c->cluster, s);
+	const char *dead_link = to ? rg_preflight_dead_link(rg, was->name, to) : NULL;
 	struct clu_buf wait = CLU_BUF_INIT;
 	struct clu_remedy remedy = { 0 };
 	Hawser__RgFate f = HAWSER__RG_FATE__INIT;
@@ -87,15 +88,16 @@ static void add_fate(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f.from = from;
 	f.to = to;
 	f.proven = rg_ids_has(&was->local->uptime.ran_on, to);
-	if (to && rg_preflight_dead_link(rg, was->name, to))
-		clu_buf_printf(why, "%sno client could reach it there: %s", why->len ? "; " : "",
-			rg_preflight_dead_link(rg, was->name, to));
 	if (to && !why->len && rg_obstacle_at(was, to, RG_FILES_COVERED))
 		clu_buf_str(why, rg_obstacle_at(was, to, RG_FILES_COVERED)->why);
 	for (unsigned i = 0; to && i < s->n_obstacles && !why->len; i++)
 		if (s->obstacles[i].ability == RG_UNABLE && s->obstacles[i].nodeid != to)
 			clu_buf_printf(why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),
 				s->obstacles[i].why);
+	if (dead_link && why->len)
+		clu_buf_printf(why, "; no client could reach it on %s: %s", rg_node_name(rg, to), dead_link);
+	else if (dead_link)
+		clu_buf_printf(why, "no client could reach it there: %s", dead_link);
 	if (!to && !why->len) {
 		f.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
 			     (!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));

@@ -275,15 +275,16 @@ json_t *status_findings(void)
 
 bool status_start_would_fail(const json_t *findings, const char *service, const char *node, struct clu_buf *ret)
 {
-	const json_t *f;
+	const json_t *f, *worst = NULL;
 
-	EACH(f, findings) {
-		if (!text_is(f, "service", service) || !text_is(f, "node", node) || *text_of(f, "file"))
-			continue;
+	/* A start that fails matters more than a dead link. */
+	EACH(f, findings)
+		if (text_is(f, "service", service) && text_is(f, "node", node) && !*text_of(f, "file") &&
+			(!worst || (text_is(worst, "harm", "dead-link") && !text_is(f, "harm", "dead-link"))))
+			worst = f;
+	if (worst)
 		clu_buf_printf(ret, "%s would %s on %s: %s; %s", service,
-			text_is(f, "harm", "dead-link") ? "be out of its clients' reach" : "fail to start", node,
-			text_of(f, "why"), text_of(f, "remedy"));
-		return true;
-	}
-	return false;
+			text_is(worst, "harm", "dead-link") ? "be out of its clients' reach" : "fail to start", node,
+			text_of(worst, "why"), text_of(worst, "remedy"));
+	return worst != NULL;
 }

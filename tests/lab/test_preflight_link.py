@@ -77,3 +77,21 @@ def test_an_interface_that_is_down_is_judged_as_the_agent_does():
         assert "10.77.3.200 has its interface down" in problems() and "10.99.0.1" not in problems()
         owner.run("ip", "link", "set", "eth3", "down", check=True)
         wait_for(lambda: "fault: vip" in problems(), problems)
+
+
+def test_a_dead_link_hides_no_failing_start_in_a_dry_run():
+    service = """<service name="web"><ocf name="near" type="IPaddr2" ip="10.77.3.200" cidr_netmask="24">
+      <script name="web" file="/etc/cluster/witness-web"/></ocf></service>"""
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=service)
+    cluster = lab_cluster.make(2, conf, scripts=["web"])
+    with cluster.lab as lab:
+        def warning():
+            return owner.run("clusvcadm", "-r", "web", "-m", standby.name, "--force", "--dry-run", timeout=30).err
+
+        cluster.start()
+        name = cluster.wait_service("service:web").owner
+        owner, standby = sorted(lab.nodes, key=lambda node: node.name != name)
+        standby.cut(3)
+        wait_for(lambda: "out of its clients' reach" in warning(), warning, timeout=60, every=0.3)
+        standby.run("mv", "/etc/cluster/witness-web", "/var/lib/", check=True)
+        wait_for(lambda: "would fail to start on " + standby.name in warning(), warning, timeout=60, every=0.3)

@@ -30,7 +30,8 @@ int ccs_tool_edit(int argc, char **argv);
 int ccs_tool_backup(int argc, char **argv);
 int ccs_tool_restore(int argc, char **argv);
 int ccs_tool_dry_maintenance(bool on); /* the exit code */
-bool ccs_tool_warn_of_absent(void); /* true: a node is absent, and a note says what "maintenance on" does then */
+/* true: a node is absent, and a note says what "maintenance on" does then. */
+bool ccs_tool_warn_of_absent(const struct clu_conf *in_force);
 
 /*
  * ccs_tool_check.c. What is wrong with a new version, with the name that its user knows it by: printed. 0 or a negative

@@ -57,12 +57,24 @@ static void print_moves(json_t *result, bool on)
 		puts("No service would start, stop or move.");
 }
 
+bool ccs_tool_warn_of_absent(const struct clu_conf *in_force)
+{
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	bool absent = ccs_tool_members().n < clu_conf_nodes(in_force, nodes, CLU_MAX_NODES);
+
+	if (absent)
+		fputs("ccs_tool: a node is absent, so \"maintenance on\" sends a new version even if the mode is on\n", stderr);
+	return absent;
+}
+
 static int print_rehearsal(bool on)
 {
 	struct clu_conf *in_force = NULL, *next = NULL;
 	json_t *result = NULL;
 	int r = ccs_tool_in_force(&in_force);
 
+	if (r == 0 && on)
+		(void)ccs_tool_warn_of_absent(in_force);
 	if (r == 0)
 		r = switched(in_force, on, &next);
 	if (r == 0) {
@@ -89,18 +101,6 @@ static int ask(bool on, ProtobufCMessage **ret)
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
 }
 
-bool ccs_tool_warn_of_absent(void)
-{
-	struct clu_conf_node nodes[CLU_MAX_NODES];
-	struct clu_conf *in_force = NULL;
-	bool absent = ccs_tool_in_force(&in_force) == 0 && ccs_tool_members().n < clu_conf_nodes(in_force, nodes, CLU_MAX_NODES);
-
-	clu_conf_unref(in_force);
-	if (absent)
-		fputs("ccs_tool: a node is absent, so \"maintenance on\" sends a new version even if the mode is on\n", stderr);
-	return absent;
-}
-
 int ccs_tool_dry_maintenance(bool on)
 {
 	struct clu_buf text = CLU_BUF_INIT;
@@ -116,8 +116,6 @@ int ccs_tool_dry_maintenance(bool on)
 		return 1;
 	}
 	printf("Nothing is done. %s\n", ((const Hawser__RgAnswer *)m)->why);
-	if (on)
-		(void)ccs_tool_warn_of_absent();
 	r = ((const Hawser__RgAnswer *)m)->code != 0 || print_rehearsal(on) < 0;
 	protobuf_c_message_free_unpacked(m, NULL);
 	return r;

@@ -184,23 +184,21 @@ static int check_unsent(struct ccs_edit *e, const struct clu_conf *in_force)
 /* Maintenance mode must be at hand whatever the file holds. ccsd puts an unsent edit aside. */
 static int read_input(const struct ccs_edit_spec *s, struct ccs_edit *e)
 {
-	struct clu_conf *in_force = NULL;
 	int r = 0;
 
 	if (e->update && !strcmp(e->in, clu_path(CLU_PATH_CONF)) && ccs_tool_members().n)
-		r = ccs_tool_in_force(&in_force);
-	if (r == 0 && in_force && !strcmp(s->name, "maintenance")) {
+		r = ccs_tool_in_force(&e->in_force);
+	if (r == 0 && e->in_force && !strcmp(s->name, "maintenance")) {
 		size_t len;
-		const void *bytes = clu_conf_bytes(in_force, &len);
+		const void *bytes = clu_conf_bytes(e->in_force, &len);
 
-		e->base_version = clu_conf_version(in_force);
+		e->base_version = clu_conf_version(e->in_force);
 		r = ccs_doc_parse(&e->d, bytes, len, e->in);
 	} else if (r == 0) {
 		r = ccs_doc_read(&e->d, e->in);
-		if (r == 0 && in_force)
-			r = check_unsent(e, in_force);
+		if (r == 0 && e->in_force)
+			r = check_unsent(e, e->in_force);
 	}
-	clu_conf_unref(in_force);
 	return r;
 }
 
@@ -258,6 +256,7 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);
 	ccs_doc_free(&e.d);
+	clu_conf_unref(e.in_force);
 	return r == CCS_UNCONFIRMED ? r : r < 0;
 }
 

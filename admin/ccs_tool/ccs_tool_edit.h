@@ -16,6 +16,7 @@
 #include <stdint.h>
 
 #include "ccs_tool_doc.h"
+#include "clu_conf.h"
 #include "clu_usage.h"
 
 struct ccs_edit {
@@ -23,6 +24,7 @@ struct ccs_edit {
 	bool no_ccs, force_ccs, force, dry, wait;
 	bool update;		/* the result goes to the cluster */
 	uint64_t base_version;	/* as in ccs_tool_propose() */
+	struct clu_conf *in_force; /* NULL: this is no update of a running cluster */
 	const char *opt[26];	/* by letter: the argument, "" of one without, NULL: not given */
 	char **words;		/* what is no option */
 	int n_words;

@@ -211,7 +211,7 @@ static int maintenance(struct ccs_edit *e)
 	 * With a base version, the document is the one in force. An absent node may have an update that ends the mode.
 	 * It brings that along, unless the members have made an update of their own.
 	 */
-	if (e->base_version && (stays_off || (stays_on && !ccs_tool_warn_of_absent()))) {
+	if (e->base_version && (stays_off || (stays_on && !ccs_tool_warn_of_absent(e->in_force)))) {
 		puts("Unchanged.");
 		return 1;
 	}

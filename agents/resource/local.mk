@@ -102,7 +102,7 @@ hawser_boot_disks_LDADD = librgcore.la libclubase.la
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
 	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid agents/resource/setup/mount \
-	agents/resource/setup/lun
+	agents/resource/setup/lun agents/resource/setup/address
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 

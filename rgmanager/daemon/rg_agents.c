@@ -243,6 +243,8 @@ static int apply_ocf_element(const char *type, struct rg_meta *m)
 
 	if (r == 0 && known->traits & CLU_RES_LOGICAL_UNIT)
 		return call_by_way_of("lun", m);
+	if (r == 0 && known->kind == CLU_RES_ADDRESS)
+		return call_by_way_of("address", m);
 	return r < 0 || !known->attrs[CLU_RES_MOUNTPOINT] ? r : call_by_way_of("mount", m);
 }
 

@@ -170,8 +170,8 @@ static int change_drain(const char *node, bool on, const struct clusvcadm_opt *o
 		return clusvcadm_dry(&q, opt->json);
 	if (on && clusvcadm_warn(&q))
 		fprintf(stderr, "clusvcadm: if clustat then shows a service as stopped, \"clusvcadm --undrain %s\" brings it back\n"
-				"clusvcadm: if one runs where no client reaches it, \"clusvcadm -r SERVICE -m NODE\" moves it\n",
-			node);
+				"clusvcadm: if no client reaches one, undrain too, then run \"clusvcadm -r SERVICE -m %s\"\n",
+			node, node);
 	r = clu_client_connect("rgmanager", CLU_CLIENT_DEADLINE_MS, 0, &c);
 	if (r == 0)
 		r = clusvcadm_run(c, &q, 1, &a);

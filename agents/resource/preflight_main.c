@@ -157,7 +157,7 @@ static enum clu_answer idle_address(void)
 	return ip_belongs_to_node(network, &p.address) ? CLU_A_PRESENT : CLU_A_ACTIVE;
 }
 
-/* Given a device, the agent brings it up, and may set up a network that the node lacks. Else it needs a route. */
+/* Given a device and a netmask, the agent brings it up, and may set up a network that the node lacks. Else it needs a route. */
 static enum clu_answer ocf_link(const struct ip_params *p)
 {
 	const struct hwip_choice choice = { .need_carrier = true };
@@ -168,8 +168,10 @@ static enum clu_answer ocf_link(const struct ip_params *p)
 	if (r >= 0 && !link.up)
 		return CLU_A_DEAD_LINK;
 	if (p->only) {
-		if (hwip_link_get(network, p->only, 0, &link, NULL, 0) < 0 || !link.up)
+		if (hwip_link_get(network, p->only, 0, &link, NULL, 0) < 0)
 			return CLU_A_UNKNOWN;
+		if (!link.up)
+			return ip_parameter("has_netmask") ? CLU_A_UNKNOWN : CLU_A_LINK_DOWN;
 		return link.running ? CLU_A_PRESENT : CLU_A_DEAD_LINK;
 	}
 	r = hwip_choose(network, &p->address, &choice, &link, &prefix, NULL, 0);

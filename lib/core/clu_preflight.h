@@ -28,7 +28,7 @@ enum clu_question {
 	CLU_Q_FSTYPE = 't',
 	CLU_Q_VOLUME_GROUP = 'g', /* its name, its enum clu_group_flag, and the lv_name of an <lvm> */
 	CLU_Q_DRBD = 'r', /* the name of a resource */
-	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE; with link_only=1 only a dead link is a fault */
+	CLU_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE; link_only=1 and has_netmask=1 describe an <ocf> */
 	CLU_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
 	CLU_Q_ROUTER_ADDRESSES = 'O', /* a service: its routers have no earlier address */
 	CLU_Q_USER = 'u',

@@ -189,13 +189,15 @@ static void need_network(struct clu_needs *of)
 static void need_ocf_link(struct clu_needs *of)
 {
 	const char *address = value_of(of, "ip ipv6addr"), *device = value_of(of, "nic");
+	const int device_len = device ? (int)strcspn(device, ":") : 0; /* a label may follow */
 	char subject[NAME_MAX_BYTES];
 
 	if (!address)
 		return;
 	snprintf(subject, sizeof(subject), "the network of %.60s", address);
 	ask(of, (struct clu_need){ CLU_Q_ADDRESS, .subject = subject, .origin = CLU_NEED_OPTIONAL },
-		"address=%s\tlink_only=1%s%s", address, device ? "\tprefer_interface=" : "", device ? device : "");
+		"address=%s\tlink_only=1%s%.*s%s", address, device ? "\tprefer_interface=" : "", device_len, device ? device : "",
+		value_of(of, "cidr_netmask netmask") ? "\thas_netmask=1" : "");
 }
 
 /* The agent takes the file that it is given, else the definition that libvirt has. A migration brings the definition along. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """IPaddr2 passes its checks without a link, so the preflight check has to report that."""
 import os
+import re
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, wait_for
@@ -95,3 +96,65 @@ def test_a_dead_link_hides_no_failing_start_in_a_dry_run():
         wait_for(lambda: "out of its clients' reach" in warning(), warning, timeout=60, every=0.3)
         standby.run("mv", "/etc/cluster/witness-web", "/var/lib/", check=True)
         wait_for(lambda: "would fail to start on " + standby.name in warning(), warning, timeout=60, every=0.3)
+
+
+def pair_with(addresses):
+    """A service for each name, whose IPaddr2 has these attributes."""
+    rm = "".join(f'<service name="{name}"><ocf name="{name}" type="IPaddr2" {attrs}/></service>'
+                 for name, attrs in addresses.items())
+    return lab_cluster.make(2, lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=rm))
+
+
+def start_on_n1(cluster, names):
+    cluster.start()
+    for name in names:
+        if cluster.wait_service("service:" + name).owner != "n1":
+            cluster.lab.nodes[0].run("clusvcadm", "-r", name, "-m", "n1", timeout=60, check=True)
+
+
+def test_each_form_of_nic_is_checked_on_the_standby():
+    addresses = {"bare": 'ip="10.77.3.201" nic="eth3"', "label": 'ip="10.77.3.202" nic="eth3:1" cidr_netmask="24"'}
+    cluster = pair_with(addresses)
+    with cluster.lab as lab:
+        def problems():
+            return n1.run("clustat", "--problems", timeout=30).out
+
+        n1, n2 = lab.nodes
+        start_on_n1(cluster, addresses)
+        n2.cut(3)
+        wait_for(lambda: "10.77.3.202 has no link" in problems(), problems)
+        n2.mend(3)
+        n2.run("ip", "link", "set", "eth3", "down", check=True)
+        wait_for(lambda: "10.77.3.201 has its interface down" in problems(), problems)
+        assert "10.77.3.202" not in problems()
+
+
+def test_a_stop_removes_the_address_from_an_interface_that_is_down():
+    addresses = {"mask": 'ip="10.77.3.200" cidr_netmask="24"', "nic": 'ip="10.77.3.201" nic="eth3"',
+                 "host": 'ip="10.77.3.202" cidr_netmask="32"'}
+    cluster = pair_with(addresses)
+    with cluster.lab as lab:
+        def on(node, device):
+            return re.findall(r"inet (\S+)", node.run("ip", "address", "show", device, check=True).out)
+
+        n1, n2 = lab.nodes
+        start_on_n1(cluster, addresses)
+        n1.run("ip", "address", "add", "10.77.3.202/32", "dev", "lo", check=True)
+        n1.run("ip", "link", "set", "eth3", "down", check=True)
+        wait_for(lambda: len(on(n2, "eth3")) == 4, "the addresses on n2", timeout=90)
+        assert on(n1, "eth3") == ["10.77.3.1/24"]
+        assert "10.77.3.202/32" in on(n1, "lo")
+
+
+def test_the_advice_of_a_drain_brings_a_service_back_from_a_dead_link():
+    cluster = pair_with({"vip": 'ip="10.77.3.200"'})
+    with cluster.lab as lab:
+        n1, n2 = lab.nodes
+        start_on_n1(cluster, ["vip"])
+        n2.cut(3)
+        wait_for(lambda: "has no link" in n1.run("clustat", "--problems", timeout=30).out, "the warning")
+        advice = n1.run("clusvcadm", "--drain", "n1", "--wait", timeout=60).err
+        assert cluster.wait_service("service:vip").owner == "n2"
+        for command in re.findall(r'"(clusvcadm [^"]*)"', advice):
+            n1.run(*command.replace("SERVICE", "vip").split(), timeout=60, check=True)
+        assert cluster.wait_service("service:vip").owner == "n1"

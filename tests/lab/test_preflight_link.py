@@ -100,16 +100,18 @@ def test_a_dead_link_hides_no_failing_start_in_a_dry_run():
 
 def pair_with(addresses):
     """A service for each name, whose IPaddr2 has these attributes."""
-    rm = "".join(f'<service name="{name}"><ocf name="{name}" type="IPaddr2" {attrs}/></service>'
+    rm = "".join(f'<service name="{name}" autostart="0"><ocf name="{name}" type="IPaddr2" {attrs}/></service>'
                  for name, attrs in addresses.items())
     return lab_cluster.make(2, lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=rm))
 
 
 def start_on_n1(cluster, names):
     cluster.start()
+    for number, node in enumerate(cluster.lab.nodes, 1):
+        node.run("ip", "address", "add", f"fd00:3::{number}/64", "dev", "eth3", "nodad", check=True)
     for name in names:
-        if cluster.wait_service("service:" + name).owner != "n1":
-            cluster.lab.nodes[0].run("clusvcadm", "-r", name, "-m", "n1", timeout=60, check=True)
+        cluster.wait_service("service:" + name, state="disabled")
+        cluster.lab.nodes[0].run("clusvcadm", "-e", name, "-m", "n1", timeout=60, check=True)
 
 
 def test_each_form_of_nic_is_checked_on_the_standby():
@@ -131,18 +133,23 @@ def test_each_form_of_nic_is_checked_on_the_standby():
 
 def test_a_stop_removes_the_address_from_an_interface_that_is_down():
     addresses = {"mask": 'ip="10.77.3.200" cidr_netmask="24"', "nic": 'ip="10.77.3.201" nic="eth3"',
-                 "host": 'ip="10.77.3.202" cidr_netmask="32"'}
+                 "host": 'ip="10.77.3.202" cidr_netmask="255.255.255.255"', "six": 'ip="fd00:3::200"'}
     cluster = pair_with(addresses)
     with cluster.lab as lab:
         def on(node, device):
-            return re.findall(r"inet (\S+)", node.run("ip", "address", "show", device, check=True).out)
+            return re.findall(r"inet6? ((?:10|fd00)\S+)", node.run("ip", "address", "show", device, check=True).out)
 
         n1, n2 = lab.nodes
         start_on_n1(cluster, addresses)
         n1.run("ip", "address", "add", "10.77.3.202/32", "dev", "lo", check=True)
+        n1.run("sysctl", "net.ipv4.conf.eth3.promote_secondaries=1", "net.ipv6.conf.eth3.keep_addr_on_down=1",
+               check=True)
+        # A reload of the network makes a floating address the primary one.
+        for verb in ("delete", "add"):
+            n1.run("ip", "address", verb, "10.77.3.1/24", "dev", "eth3", check=True)
         n1.run("ip", "link", "set", "eth3", "down", check=True)
-        wait_for(lambda: len(on(n2, "eth3")) == 4, "the addresses on n2", timeout=90)
-        assert on(n1, "eth3") == ["10.77.3.1/24"]
+        wait_for(lambda: len(on(n2, "eth3")) == 6, "the addresses on n2", timeout=90)
+        assert on(n1, "eth3") == ["10.77.3.1/24", "fd00:3::1/64"]
         assert "10.77.3.202/32" in on(n1, "lo")
 
 

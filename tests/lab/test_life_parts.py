@@ -14,7 +14,7 @@ from hawserlab.lab_cluster import STAGE
 from hawserlab.lab_lab import TOP
 from hawserlife import (life_advice, life_draw, life_edits, life_file, life_known, life_power, life_proof, life_run,
                         life_story, life_world)
-from hawserlife.life_admin import STEPS, Leftover, check_step
+from hawserlife.life_admin import STEPS, Admin, Leftover, check_step
 from hawserlife.life_judge import Finding, Judge
 from hawserlife.life_kernel import Holdings
 from hawserlife.life_network import Network
@@ -249,6 +249,14 @@ def test_a_single_fault_in_a_sound_cluster_must_pass_unaided(is_sound, is_last):
     with mock.patch.object(life_proof, "expect_recovery") as expected:
         life_run.Life.run_step(life, Step(("crash", "n1")), is_last)
     assert expected.called == (is_sound and is_last)
+
+
+@pytest.mark.parametrize("just_started, waits_for, rests", [(True, "n2", False), (True, "", True), (False, "n2", True)])
+def test_a_service_that_waits_for_a_starting_node_is_not_at_rest(just_started, waits_for, rests):
+    admin = mock.Mock(last_start=time.time() + 3600 if just_started else 0, running=lambda: [mock.Mock()])
+    admin.judge.still_for.return_value = 3
+    admin.ask_json.return_value = {"services": [{"state_name": "stopped", "waits_for": waits_for}]}
+    assert Admin.is_at_rest(admin, 2) == rests
 
 
 def test_a_problem_of_another_service_explains_no_outage():

@@ -26,6 +26,7 @@ PARAMETERS = {"role": r"n[1-6]|@(db|app|lvs|web|proxy|idle)", "workload": "db|ap
               "network": "public|private|management|inside|cluster", "verb": "reboot|poweroff",
               "order": "together|in-turn", "work": "none|stop-app|restart-app|restart-db"}
 COMMAND_SECONDS = 120
+READY_SECONDS = 20  # a node that was started can take services within this time
 MOVING = ("starting", "stopping", "recovering", "recoverable", "migrating")
 
 
@@ -112,6 +113,7 @@ class Admin:
     def __init__(self, site: Site, judge: Judge, pool: ThreadPoolExecutor) -> None:
         self.site, self.judge, self.pool, self.log = site, judge, pool, judge.log
         self.logins = 0
+        self.last_start = 0.0  # of a node's daemons
         self.counts: "collections.Counter[str]" = collections.Counter()  # steps, skipped, losses
         self.leftovers: list[Leftover] = []
         self.right_conf = site.conf  # the last version that was no mistake
@@ -300,8 +302,11 @@ class Admin:
         if status is None:
             return False
         joining = {n["name"] for n in status.get("nodes", ()) if status["quorate"] and not n["rgmanager"]}
+        # A node is listed before it is ready. A service that waits for it is about to start by itself.
+        is_early = time.time() < self.last_start + READY_SECONDS
         return not (any(node.name in joining for node in nodes)
-                    or any(s["state_name"] in MOVING for s in status.get("services", ())))
+                    or any(s["state_name"] in MOVING or (is_early and s["state_name"] == "stopped" and s["waits_for"])
+                           for s in status.get("services", ())))
 
     def rest(self, since: float = 0) -> None:
         """Waits until nothing has changed for 2 s, and not before SINCE. Effects are judged only from such a state."""

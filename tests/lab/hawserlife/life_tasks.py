@@ -44,6 +44,7 @@ def stop_nodes(admin: Admin, nodes: list[Any], *verb: str) -> None:
 def start_nodes(admin: Admin, nodes: list[Any], *verb: str) -> None:
     admin.stopped -= set(nodes)
     for node, result in zip(nodes, admin.everywhere(nodes, "systemctl", *(verb or ["start"]), TARGET)):
+        admin.last_start = time.time()
         missing = sorted(NEEDED - set(daemons(admin, node)))
         admin.expect(result.code != 0 or not missing, "success without effect",
                      "systemctl start reported success, but %s lacks %s" % (node.name, ", ".join(missing)))

@@ -165,3 +165,21 @@ def test_the_advice_of_a_drain_brings_a_service_back_from_a_dead_link():
         for command in re.findall(r'"(clusvcadm [^"]*)"', advice):
             n1.run(*command.replace("SERVICE", "vip").split(), timeout=60, check=True)
         assert cluster.wait_service("service:vip").owner == "n1"
+
+
+def test_a_dead_link_hides_no_failing_start_in_the_forecast():
+    service = """<service name="web" domain="routers"><ocf name="near" type="IPaddr2" ip="10.77.3.200">
+      <script name="web" file="/etc/cluster/witness-web"/></ocf></service>"""
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=service), scripts=["web"])
+    with cluster.lab as lab:
+        def forecast():
+            return n1.run("clustat", "--survival", timeout=30).out
+
+        n1, n2, n3 = lab.nodes
+        cluster.start()
+        if cluster.wait_service("service:web").owner != "n1":
+            n1.run("clusvcadm", "-r", "web", "-m", "n1", timeout=60, check=True)
+        n2.run("mv", "/etc/cluster/witness-web", "/var/lib/", check=True)
+        n3.cut(3)
+        wait_for(lambda: re.search("its start would fail on n2: .*; no client could reach it on n3: ", forecast()),
+                 forecast)

@@ -39,8 +39,6 @@ static const char *fault_of(const char *line)
 		return "a\n";
 	if (question == 'F')
 		return "b\n";
-	if (question == CLU_Q_ADDRESS)
-		return "D\n";
 	if (question == CLU_Q_ROOM)
 		return "F\n";
 	return question == 'v' ? "u\n" : "m\n";

@@ -63,21 +63,6 @@ static void the_loss_goes_as_it_was_foretold(void **state)
 	w_free(w);
 }
 
-static void a_dead_link_hides_no_failing_start(void **state)
-{
-	struct world *w = checked(ONE("domain='d'"), "x\t/w");
-	const Hawser__RgFate *fate;
-
-	w_time(w, 60000);
-	answer(w, 2, "x\t/w");
-	answer(w, 3, "a");
-	fate = w_request(w, "loss", 1, false)->fates[0];
-	assert_int_equal(fate->to, 3);
-	assert_non_null(strstr(fate->why, "its start would fail on n2: "));
-	assert_non_null(strstr(fate->why, "; no client could reach it on n3: "));
-	w_free(w);
-}
-
 static void an_address_is_a_stray_only_while_its_service_stays_elsewhere(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), "A");
@@ -200,7 +185,6 @@ int main(void)
 		cmocka_unit_test(a_fault_reaches_every_member_and_goes_when_it_is_fixed),
 		cmocka_unit_test(a_wrong_verdict_bars_no_failover),
 		cmocka_unit_test(the_loss_goes_as_it_was_foretold),
-		cmocka_unit_test(a_dead_link_hides_no_failing_start),
 		cmocka_unit_test(an_address_is_a_stray_only_while_its_service_stays_elsewhere),
 		cmocka_unit_test(an_answer_follows_a_change),
 		cmocka_unit_test(the_last_rgmanager_has_no_standby),

@@ -221,13 +221,20 @@ agent_main()
 		exit "$OCF_ERR_UNIMPLEMENTED"
 		;;
 	esac
-	validate
+	validate "$1"
 	case $1 in
 	monitor) status ;;
 	validate-all | verify-all) validate_all ;;
 	*) "$@" ;;
 	esac
 	exit "$OCF_SUCCESS"
+}
+
+# bad_name ACTION TEXT: nothing can have that name, so nothing was started. A failed stop could get the node fenced.
+bad_name()
+{
+	[ "$1" != stop ] || exit "$OCF_SUCCESS"
+	fail "$OCF_ERR_CONFIGURED" "$2"
 }
 
 # need NAME MEANING: a parameter that must not be empty.

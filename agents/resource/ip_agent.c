@@ -328,6 +328,11 @@ static int leave_own_address(const struct ip_params *p, int code)
 	return complain(code);
 }
 
+static const char *address_from_env(const char *name)
+{
+	return strcmp(name, "address") ? NULL : from_env(name);
+}
+
 static int run_action(const char *name)
 {
 	struct ip_params p;
@@ -343,10 +348,11 @@ static int run_action(const char *name)
 			"meta-data or validate-all", name);
 		return complain(OCF_ERR_UNIMPLEMENTED);
 	}
-	/* What is no address was never started, and a failed stop could get the node fenced. */
+	/* A failed stop could get the node fenced. What is no address was never started, and no other mistake matters. */
 	if (actions[i].run == do_stop && from_env("address") && is_no_address(from_env("address")))
 		return OCF_SUCCESS;
-	if (ip_params_read(from_env, &p, why, sizeof(why)) < 0)
+	if (ip_params_read(from_env, &p, why, sizeof(why)) < 0 &&
+		(actions[i].run != do_stop || ip_params_read(address_from_env, &p, why, sizeof(why)) < 0))
 		return complain(OCF_ERR_ARGS);
 	if (hwip_open(&h, why, sizeof(why)) < 0)
 		return complain(OCF_ERR_GENERIC);

@@ -89,6 +89,7 @@ expect 0 "also starts at every boot" "$@" start
 expect 1 "journalctl -u mail.service" "$@" start
 rm "$tmp/refuse"
 expect 6 "is no unit" OCF_RESKEY_unit=--now "$tmp/resource/hawser/systemd" start
+expect 0 "" OCF_RESKEY_unit=--now "$tmp/resource/hawser/systemd" stop
 expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 : >"$tmp/calls"
 
@@ -550,6 +551,13 @@ tags '' '' 7 "not active" monitor
 tags backup,n3.example,pacemaker backup,n1.example 0 "taken over from n3.example" start
 tags n1.example n1.example 0 "" monitor
 tags backup,n1.example,pacemaker backup 0 "" stop
+# A mistake fails no stop.
+tags n1.example n1.example 6 "no name of LVM" start 'a,b'
+tags n1.example n1.example 0 "" stop 'a,b'
+export OCF_RESKEY_activation_mode=both
+tags n1.example n1.example 6 "neither exclusive nor shared" start
+tags n1.example '' 0 "" stop
+unset OCF_RESKEY_activation_mode
 # Tags go from the level that has them.
 tags data:n3.example n1.example 0 "taken over" start
 tags n1.example,data:n1.example '' 0 "" stop

@@ -190,6 +190,13 @@ check_ip_device()
 	expect 1 OCF_RESKEY_address=10.77.0.9 OCF_RESKEY_prefer_interface=lo "$ip_agent" start
 	expect 0 OCF_RESKEY_address=10.77.0.9 OCF_RESKEY_prefer_interface=eth0 "$ip_agent" start
 	expect 0 OCF_RESKEY_address=10.77.0.9 "$ip_agent" stop
+	for mistake in family=inet6 family=ipv4 monitor_link=maybe sleeptime=long prefer_interface=a_name_that_is_too_long; do
+		set -- OCF_RESKEY_address=10.77.0.9 "$ip_agent"
+		expect 2 "OCF_RESKEY_$mistake" "$@" start
+		expect 0 "$@" start
+		expect 0 "OCF_RESKEY_$mistake" "$@" stop
+		expect 7 "$@" status
+	done
 	check_ip_owner
 	check_ip_of_other_host
 }

@@ -651,7 +651,7 @@ def test_a_failover_covers_no_files_of_another_service(cluster):
     cluster.wait_service("service:s", owner="n1")
     said = problems(n1)
     assert "d does not start on n1" in said and "would not survive" in said
-    sh(n2, "systemctl disable hawser.target")  # it boots again after its fencing
+    sh(n2, "systemctl disable hawser.target")  # the fencing reboots n2, which must not rejoin
     n2.crash()
     for name in "base", "own":
         cluster.wait_service("service:" + name, owner="n1", timeout=120)

@@ -204,7 +204,9 @@ static int do_stop(struct hwip *h, const struct ip_params *p)
 	if (r < 0)
 		return complain(ocf_code(r));
 	r = hwip_find(h, &p->address, NULL, NULL, why, sizeof(why));
-	if (r != -EADDRNOTAVAIL) {
+	if (r < 0 && r != -EADDRNOTAVAIL)
+		return complain(ocf_code(r));
+	if (r >= 0) {
 		snprintf(why, sizeof(why),
 			"the address is still on this node after its removal: something adds it again; "
 			"find that in the network configuration and remove it there");

@@ -511,16 +511,19 @@ static int allow_promotion(struct hwip *h, int ifindex)
  * Clients send here until the next owner announces the address, and a router forwards their packets. With an entry from that
  * owner's last turn they would reach it too early, wait there for an answer to ARP, and fail as "host unreachable".
  * Without the entry they wait here for the announcement. Mostly there is none, and a failure must not keep the address.
+ * So the request has a socket of its own: after a failed send, libnl refuses every later answer on that socket.
  */
-static void forget_neighbour(struct hwip *h, struct rtnl_addr *ra)
+static void forget_neighbour(struct rtnl_addr *ra)
 {
 	struct rtnl_neigh *entry = rtnl_neigh_alloc();
+	struct hwip *own = NULL;
 
 	if (!entry)
 		return;
 	rtnl_neigh_set_ifindex(entry, rtnl_addr_get_ifindex(ra));
-	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0)
-		(void)rtnl_neigh_delete(h->sock, entry, 0);
+	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0 && hwip_open(&own, NULL, 0) == 0)
+		(void)rtnl_neigh_delete(own->sock, entry, 0);
+	hwip_close(own);
 	rtnl_neigh_put(entry);
 }
 
@@ -536,7 +539,7 @@ int hwip_del(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, 
 		return r;
 	for (ra = next_match(cache, NULL, a, ifindex); ra;
 		ra = next_match(cache, (struct nl_object *)ra, a, ifindex)) {
-		forget_neighbour(h, ra);
+		forget_neighbour(ra);
 		r = has_followers(cache, ra) ? allow_promotion(h, rtnl_addr_get_ifindex(ra)) : 0;
 		if (r == 0)
 			r = rtnl_addr_delete(h->sock, ra, 0);

@@ -26,6 +26,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "ip_packet.h"
@@ -33,6 +34,19 @@
 static int ns_here = -1, ns_there = -1;
 static char skip_reason[200];
 static char why[256];
+static uint16_t unsendable; /* the type of request whose next send fails; 0: none */
+
+/* libnl calls this one in place of the C library's. */
+__attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
+{
+	const struct nlmsghdr *request = unsendable ? message->msg_iov[0].iov_base : NULL;
+
+	if (!request || request->nlmsg_type != unsendable)
+		return syscall(SYS_sendmsg, fd, message, flags);
+	unsendable = 0;
+	errno = ENOBUFS;
+	return -1;
+}
 
 static int link_set(const char *name, unsigned up, int ns_fd)
 {
@@ -203,13 +217,17 @@ static void a_removed_address_leaves_no_neighbour_entry(void **state)
 		struct nl_addr *mac = nl_addr_build(AF_LLC, "\2\0\0\0\0\1", ETH_ALEN);
 		struct rtnl_neigh *entry = rtnl_neigh_alloc();
 		struct nl_sock *s = nl_socket_alloc();
+		int r;
 
 		rtnl_neigh_set_ifindex(entry, dev("hw0").ifindex);
 		rtnl_neigh_set_lladdr(entry, mac);
 		rtnl_neigh_set_state(entry, NUD_STALE);
 		assert_int_equal(rtnl_neigh_set_dst(entry, ip), 0);
 		assert_int_equal(nl_connect(s, NETLINK_ROUTE), 0);
-		assert_int_equal(rtnl_neigh_add(s, entry, NLM_F_CREATE), 0);
+		r = rtnl_neigh_add(s, entry, NLM_F_CREATE);
+		if (r == -NLE_OPNOTSUPP) /* qemu-user 7.2 passes no request about neighbours on */
+			skip();
+		assert_int_equal(r, 0);
 		put("hw0", texts[i]);
 		drop(texts[i]);
 		assert_int_equal(rtnl_neigh_delete(s, entry, 0), -NLE_OBJ_NOTFOUND);
@@ -218,6 +236,38 @@ static void a_removed_address_leaves_no_neighbour_entry(void **state)
 		nl_addr_put(mac);
 		nl_addr_put(ip);
 	}
+}
+
+static void a_failed_request_about_the_neighbour_fails_no_removal(void **state)
+{
+	const struct hwip_addr a = addr("10.99.0.50/24");
+	struct hwip *h;
+
+	needs_namespaces();
+	h = open_handle();
+	put("hw0", "10.99.0.50/24");
+	unsendable = RTM_DELNEIGH;
+	assert_int_equal(hwip_del(h, &a, 0, why, sizeof(why)), 0);
+	assert_int_equal(unsendable, 0);
+	assert_int_equal(hwip_find(h, &a, NULL, NULL, why, sizeof(why)), -EADDRNOTAVAIL);
+	hwip_close(h);
+}
+
+/* Callers ask for the rank before they remove an address, and a failure reads as HWIP_ABSENT. */
+static void no_address_is_removed_after_its_rank_could_not_be_read(void **state)
+{
+	const struct hwip_addr own = addr("10.99.0.1/24");
+	struct hwip *h;
+
+	needs_namespaces();
+	h = open_handle();
+	unsendable = RTM_GETADDR;
+	assert_int_equal(hwip_rank_of(h, &own, 0), HWIP_ABSENT);
+	assert_true(hwip_del(h, &own, 0, why, sizeof(why)) < 0);
+	hwip_close(h);
+	h = open_handle();
+	assert_int_equal(hwip_rank_of(h, &own, 0), HWIP_PRIMARY);
+	hwip_close(h);
 }
 
 /* Whether the wider network is listed before or behind it. */
@@ -418,6 +468,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(addresses_come_and_go),
 		cmocka_unit_test(a_removed_address_leaves_no_neighbour_entry),
+		cmocka_unit_test(a_failed_request_about_the_neighbour_fails_no_removal),
+		cmocka_unit_test(no_address_is_removed_after_its_rank_could_not_be_read),
 		cmocka_unit_test(the_most_specific_network_wins),
 		cmocka_unit_test(others_of_the_network_stay),
 		cmocka_unit_test(ipv6_can_be_bound_at_once),

@@ -511,19 +511,19 @@ static int allow_promotion(struct hwip *h, int ifindex)
  * Clients send here until the next owner announces the address, and a router forwards their packets. With an entry from that
  * owner's last turn they would reach it too early, wait there for an answer to ARP, and fail as "host unreachable".
  * Without the entry they wait here for the announcement. Mostly there is none, and a failure must not keep the address.
- * So the request has a socket of its own: after a failed send, libnl refuses every later answer on that socket.
+ * After a failed send, libnl refuses all later answers on the same socket. So this request does not use the caller's.
  */
 static void forget_neighbour(struct rtnl_addr *ra)
 {
 	struct rtnl_neigh *entry = rtnl_neigh_alloc();
-	struct hwip *own = NULL;
+	struct hwip *h = NULL;
 
 	if (!entry)
 		return;
 	rtnl_neigh_set_ifindex(entry, rtnl_addr_get_ifindex(ra));
-	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0 && hwip_open(&own, NULL, 0) == 0)
-		(void)rtnl_neigh_delete(own->sock, entry, 0);
-	hwip_close(own);
+	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0 && hwip_open(&h, NULL, 0) == 0)
+		(void)rtnl_neigh_delete(h->sock, entry, 0);
+	hwip_close(h);
 	rtnl_neigh_put(entry);
 }
 

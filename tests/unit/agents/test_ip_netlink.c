@@ -225,7 +225,7 @@ static void a_removed_address_leaves_no_neighbour_entry(void **state)
 		assert_int_equal(rtnl_neigh_set_dst(entry, ip), 0);
 		assert_int_equal(nl_connect(s, NETLINK_ROUTE), 0);
 		r = rtnl_neigh_add(s, entry, NLM_F_CREATE);
-		if (r == -NLE_OPNOTSUPP) /* qemu-user 7.2 passes no request about neighbours on */
+		if (r == -NLE_OPNOTSUPP) /* qemu-user 7.2 refuses requests about neighbours */
 			skip();
 		assert_int_equal(r, 0);
 		put("hw0", texts[i]);

@@ -257,6 +257,9 @@ static int do_status(struct hwip *h, const struct ip_params *p)
 	struct hwip_link link;
 	int r = here_already(h, p, &link);
 
+	/* A failed request does not show that the address is absent. */
+	if (r < 0 && r != -EADDRNOTAVAIL && r != -EADDRINUSE && r != -ENOLINK)
+		return complain(ocf_code(r));
 	if (r == 0 && depth && atoi(depth) >= 10)
 		r = self_test(&p->address);
 	return r == 0 ? OCF_SUCCESS : complain(OCF_NOT_RUNNING);
@@ -294,13 +297,14 @@ static int do_validate(struct hwip *h, const struct ip_params *p)
 	const char *depth = getenv("OCF_CHECK_LEVEL");
 	struct hwip_addr a = p->address;
 	struct hwip_link link;
-	int r;
+	int r = hwip_find(h, &p->address, NULL, NULL, why, sizeof(why));
 
-	if (hwip_find(h, &p->address, NULL, NULL, NULL, 0) != -EADDRNOTAVAIL)
+	if (r == 0 || r == -EADDRINUSE)
 		return OCF_SUCCESS;
-	r = hwip_choose(h, &p->address, &choice, &link, &a.prefix, why, sizeof(why));
-	if (r == -ENODEV)
-		return complain(OCF_ERR_INSTALLED);
+	if (r == -EADDRNOTAVAIL)
+		r = hwip_choose(h, &p->address, &choice, &link, &a.prefix, why, sizeof(why));
+	if (r < 0 && r != -ENETDOWN)
+		return complain(r == -ENODEV ? OCF_ERR_INSTALLED : ocf_code(r));
 	/* Only the service's node asks at this depth. On a standby, the service itself would answer. */
 	if (r == 0 && depth && atoi(depth) >= 10 && hwip_probe(&a, &link, p->duplicate_wait_ms, why, sizeof(why)) == -EADDRINUSE)
 		return complain(OCF_ERR_ARGS);
@@ -340,7 +344,7 @@ static int run_action(const char *name)
 	struct ip_params p;
 	struct hwip *h;
 	unsigned i;
-	int code;
+	int own, code;
 
 	for (i = 0; i < sizeof(actions) / sizeof(actions[0]); i++)
 		if (strcmp(actions[i].name, name) == 0)
@@ -358,7 +362,11 @@ static int run_action(const char *name)
 		return complain(OCF_ERR_ARGS);
 	if (hwip_open(&h, why, sizeof(why)) < 0)
 		return complain(OCF_ERR_GENERIC);
-	code = ip_belongs_to_node(h, &p.address) ? leave_own_address(&p, actions[i].for_own_address) : actions[i].run(h, &p);
+	own = ip_belongs_to_node(h, &p.address, why, sizeof(why));
+	if (own < 0)
+		code = complain(ocf_code(own));
+	else
+		code = own ? leave_own_address(&p, actions[i].for_own_address) : actions[i].run(h, &p);
 	hwip_close(h);
 	return code;
 }

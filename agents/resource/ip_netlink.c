@@ -274,16 +274,16 @@ static enum hwip_rank rank(struct rtnl_addr *ra)
 	return (label && strchr(label, ':')) || (is_host && has_older(ra, false)) ? HWIP_ALIAS : HWIP_PRIMARY;
 }
 
-enum hwip_rank hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex)
+int hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size)
 {
 	struct nl_cache *cache;
 	struct rtnl_addr *ra;
-	enum hwip_rank found;
+	int found = addresses(h, &cache, why, size);
 
-	if (addresses(h, &cache, NULL, 0) < 0)
-		return HWIP_ABSENT;
+	if (found < 0)
+		return found;
 	ra = next_match(cache, NULL, a, ifindex);
-	found = ra ? rank(ra) : HWIP_ABSENT;
+	found = ra ? (int)rank(ra) : HWIP_ABSENT;
 	nl_cache_free(cache);
 	return found;
 }
@@ -303,9 +303,12 @@ int hwip_place_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *
 		place = rtnl_addr_get_flags(ra) & IFA_F_DADFAILED ? duplicate(text, "its device", why, size) : HWIP_ON_ITS_DEVICE;
 	while ((place == HWIP_NOWHERE || place == HWIP_ON_SILENT_DEVICE) && (ra = next_match(cache, (struct nl_object *)ra, a, 0))) {
 		struct hwip_link link = { .has_arp = true };
+		int r = hwip_link_get(h, NULL, rtnl_addr_get_ifindex(ra), &link, why, size);
 
-		(void)hwip_link_get(h, NULL, rtnl_addr_get_ifindex(ra), &link, NULL, 0);
-		place = link.has_arp ? HWIP_ON_OTHER_DEVICE : HWIP_ON_SILENT_DEVICE;
+		if (r < 0 && r != -ENODEV)
+			place = r;
+		else
+			place = link.has_arp ? HWIP_ON_OTHER_DEVICE : HWIP_ON_SILENT_DEVICE;
 	}
 	nl_cache_free(cache);
 	return place;
@@ -317,34 +320,37 @@ struct candidate {
 	bool down, no_carrier;	/* a device was passed over for this */
 };
 
-/* Looks at one address of the machine; keeps its device in `best` when that is better. */
-static void consider(struct hwip *h, struct rtnl_addr *ra, const struct hwip_addr *a,
-	const struct hwip_choice *c, struct candidate *best)
+/* Looks at one address of the machine; keeps its device in `best` when that is better. 0 or negative errno. */
+static int consider(struct hwip *h, struct rtnl_addr *ra, const struct hwip_addr *a,
+	const struct hwip_choice *c, struct candidate *best, char *why, size_t size)
 {
 	int ifindex = rtnl_addr_get_ifindex(ra);
 	struct hwip_addr have;
 	struct hwip_link link;
 	unsigned prefix;
+	int r;
 
 	if (!addr_fill(ra, &have))
-		return;
+		return 0;
 	prefix = shared_prefix(&have, a);
 	if (prefix == 0 || prefix < best->prefix || (prefix == best->prefix && ifindex >= best->link.ifindex))
-		return;
-	if (hwip_link_get(h, NULL, ifindex, &link, NULL, 0) < 0)
-		return;		/* gone since the list was read */
+		return 0;
+	r = hwip_link_get(h, NULL, ifindex, &link, why, size);
+	if (r < 0)
+		return r == -ENODEV ? 0 : r; /* -ENODEV: gone since the list was read */
 	if (c->only && strcmp(c->only, link.name) != 0)
-		return;
+		return 0;
 	if (!link.up) {
 		best->down = true;
-		return;
+		return 0;
 	}
 	if (c->need_carrier && !link.running) {
 		best->no_carrier = true;
-		return;
+		return 0;
 	}
 	best->link = link;
 	best->prefix = prefix;
+	return 0;
 }
 
 int hwip_choose(struct hwip *h, const struct hwip_addr *a, const struct hwip_choice *c, struct hwip_link *ret,
@@ -358,9 +364,11 @@ int hwip_choose(struct hwip *h, const struct hwip_addr *a, const struct hwip_cho
 	r = addresses(h, &cache, why, size);
 	if (r < 0)
 		return r;
-	for (struct nl_object *o = nl_cache_get_first(cache); o; o = nl_cache_get_next(o))
-		consider(h, (struct rtnl_addr *)o, a, c, &best);
+	for (struct nl_object *o = nl_cache_get_first(cache); o && r == 0; o = nl_cache_get_next(o))
+		r = consider(h, (struct rtnl_addr *)o, a, c, &best, why, size);
 	nl_cache_free(cache);
+	if (r < 0)
+		return r;
 
 	hwip_format(a, text);
 	if (best.prefix) {

@@ -83,7 +83,8 @@ enum hwip_rank {
 	HWIP_PRIMARY, /* the first of its network, or it has a lease */
 };
 
-enum hwip_rank hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex); /* ifindex 0: on any device */
+/* An enum hwip_rank, or negative errno. ifindex 0: on any device. */
+int hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
 
 /* A router that is also a real server has the address on lo or a tunnel too. Such a device answers no neighbour. */
 enum hwip_place { HWIP_NOWHERE, HWIP_ON_SILENT_DEVICE, HWIP_ON_OTHER_DEVICE, HWIP_ON_ITS_DEVICE };

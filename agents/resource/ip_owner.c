@@ -23,11 +23,15 @@ static const char *record_of(const struct hwip_addr *a, char ret[PATH_MAX])
 	return ret;
 }
 
-bool ip_belongs_to_node(struct hwip *h, const struct hwip_addr *a)
+int ip_belongs_to_node(struct hwip *h, const struct hwip_addr *a, char *why, size_t size)
 {
 	char path[PATH_MAX];
+	int rank;
 
-	return access(record_of(a, path), F_OK) < 0 && hwip_rank_of(h, a, 0) >= HWIP_ALIAS;
+	if (access(record_of(a, path), F_OK) == 0)
+		return 0;
+	rank = hwip_rank_of(h, a, 0, why, size);
+	return rank < 0 ? rank : rank >= HWIP_ALIAS;
 }
 
 int ip_record_floating(const struct hwip_addr *a)

@@ -145,16 +145,22 @@ static enum clu_answer idle_address(void)
 	struct hwip_link link;
 	struct ip_params p;
 	unsigned prefix;
+	int r;
 
 	if (!read_address(&p))
 		return CLU_A_UNKNOWN;
 	if (ip_parameter("with") && preflight_router_has(ip_parameter("address"), ip_parameter("with"), detail))
 		return CLU_A_SHARED;
-	if (hwip_find(network, &p.address, &link, &prefix, NULL, 0) < 0 || !strcmp(link.name, "lo"))
+	r = hwip_find(network, &p.address, &link, &prefix, NULL, 0);
+	if (r == -EADDRNOTAVAIL || r == -EADDRINUSE || (r == 0 && !strcmp(link.name, "lo")))
 		return CLU_A_PRESENT;
+	if (r == 0)
+		r = ip_belongs_to_node(network, &p.address, NULL, 0);
+	if (r < 0)
+		return CLU_A_UNKNOWN;
 	snprintf(detail, sizeof(detail), "ip address del %.*s/%u dev %s", (int)strcspn(ip_parameter("address"), "/"),
 		ip_parameter("address"), prefix, link.name);
-	return ip_belongs_to_node(network, &p.address) ? CLU_A_PRESENT : CLU_A_ACTIVE;
+	return r ? CLU_A_PRESENT : CLU_A_ACTIVE;
 }
 
 /* Given a device and a netmask, the agent brings it up, and may set up a network that the node lacks. Else it needs a route. */
@@ -193,8 +199,9 @@ static enum clu_answer address(void)
 		return CLU_A_UNKNOWN;
 	if (ip_parameter("link_only"))
 		return ocf_link(&p);
-	if (ip_belongs_to_node(network, &p.address))
-		return CLU_A_OWN_ADDRESS;
+	r = ip_belongs_to_node(network, &p.address, NULL, 0);
+	if (r != 0)
+		return r < 0 ? CLU_A_UNKNOWN : CLU_A_OWN_ADDRESS;
 	choice = (struct hwip_choice){ .only = p.only, .need_carrier = p.monitor_link };
 	r = hwip_choose(network, &p.address, &choice, &link, &prefix, NULL, 0);
 	if (r == -ENOLINK || r == -ENETDOWN)

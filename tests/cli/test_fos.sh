@@ -117,6 +117,33 @@ has "$tmp/overtake.log" 'waiting for a command of an earlier fos'
 expect 0 '^' on 1 fos --standby -c "$cf"
 rm "$tmp/1/start-waits"
 
+# A failed netlink request is not read as "the address is absent".
+with_failed_request() { # N ARGUMENT...: sets code. False: fos has sent fewer than N requests.
+	on 1 strace -o "$tmp/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1" -E ASAN_OPTIONS=detect_leaks=0 \
+		fos "${@:2}" -c "$cf" 2>"$tmp/request.log"
+	code=$?
+	grep -q INJECTED "$tmp/trace"
+}
+if command -v strace >/dev/null; then
+	for prepare in "fos --ensure -c $cf" "ip address add 10.50.0.100/24 dev eth0"; do
+		n=0
+		# shellcheck disable=SC2086
+		while expect 0 '^' on 1 $prepare && with_failed_request $((n += 1)) --stop; do
+			[ $code != 0 ] || expect 0 '^$' ip address show to 10.50.0.100
+			expect 0 '^' on 1 fos --stop -c "$cf"
+			expect 0 '^$' ip address show to 10.50.0.100
+		done
+		expect 0 '^' test $n -gt 2
+	done
+	ip address add 10.50.0.100/24 dev eth0
+	with_failed_request 1 --standby
+	expect 0 '^' test $code != 0
+	has "$tmp/request.log" 'cannot list them'
+	ip address del 10.50.0.100/24 dev eth0
+else
+	echo "skipped: fos with failed requests (no strace)"
+fi
+
 # ---- a pair. The backup serves; its stop for the failback fails at first.
 sed -i "1a active_cmd = \"$tmp/notify active\"\ninactive_cmd = \"$tmp/notify inactive\"" "$cf"
 exec 8>"$tmp/2/inactive-waits" && flock 8

@@ -198,6 +198,7 @@ check_ip_device()
 		expect 7 "$@" status
 	done
 	check_ip_owner
+	check_ip_failed_requests
 	check_ip_of_other_host
 }
 
@@ -249,6 +250,38 @@ check_ip_owner()
 	expect 0 "$@" status
 	expect 0 "$@" stop
 	! has_address 10.77.0.9 || bad "ip: the floating address stays after a renewal of the node's own"
+}
+
+# with_failed_request N ADDRESS ACTION: the agent's Nth netlink request fails. Sets code. False: it sent fewer requests.
+with_failed_request()
+{
+	strace -o "$scratch/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1" \
+		env -i ASAN_OPTIONS=detect_leaks=0 HAWSER_RESOURCE_RUN="$scratch/run" OCF_RESKEY_address="$2" "$ip_agent" "$3" 2>"$scratch/err"
+	code=$?
+	grep -q INJECTED "$scratch/trace" && return
+	[ "$1" -gt 1 ] || bad "ip $3: no request has failed: $(cat "$scratch/err")"
+	return 1
+}
+
+check_ip_failed_requests()
+{
+	command -v strace >/dev/null || {
+		echo "skipped: ip with failed requests (no strace)"
+		return
+	}
+	for pair in 10.77.0.1:start 10.77.0.1:stop 10.77.0.1:validate-all 10.77.0.9:status 10.77.0.20:validate-all; do
+		ip address replace 10.77.0.9/24 dev eth0
+		n=0
+		while with_failed_request $((n += 1)) "${pair%:*}" "${pair#*:}"; do
+			[ $code -eq 1 ] || bad "ip $pair: exit code $code after request $n has failed"
+			has_address 10.77.0.1 || bad "ip $pair: the node has lost its own address after request $n has failed"
+		done
+	done
+	n=0
+	while ip address replace 10.77.0.9/24 dev eth0 && with_failed_request $((n += 1)) 10.77.0.9 stop; do
+		[ "$code" -ne 0 ] || ! has_address 10.77.0.9 || bad "ip stop: the address stays after request $n has failed"
+		! grep "adds it again" "$scratch/err" || bad "ip stop: names a wrong cause after request $n has failed"
+	done
 }
 
 if [ "$1" = inside ]; then

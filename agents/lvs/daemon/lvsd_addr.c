@@ -13,8 +13,8 @@
 #include "clu_running.h"
 #include "ip_keeper.h"
 
-#define ANNOUNCE_TIMES 5	/* doc/original/lvs.md 5 */
-#define PROBE_MS 12		/* hosts answer ARP in well under a millisecond; the table is loaded meanwhile */
+#define ANNOUNCE_TIMES 5 /* doc/original/lvs.md 5 */
+#define PROBE_MS 12 /* hosts answer ARP in well under a millisecond; the table is loaded meanwhile */
 #define SHORT_PROBE_MS 1
 #define SERVER_PROBE_MS 100
 #define WHY_MAX 256
@@ -23,7 +23,7 @@ struct held {
 	struct hwip_kept kept;
 	unsigned announced;
 	bool wanted;
-	bool borrowed;	/* the machine had it before: it is served, but never added, changed or removed */
+	bool borrowed; /* the machine had it before: it is served, but never added, changed or removed */
 };
 
 struct probe {
@@ -117,17 +117,25 @@ static struct hwip_addr to_hwip(const struct lvs_float *f)
  * Without a netmask: that of the network which the device is in already. A
  * device without one: COMPAT, the class of the address, as ifconfig did.
  */
-static unsigned default_prefix(struct lvsd_addrs *a, const struct hwip_addr *h, const char *dev)
+static int set_default_prefix(struct lvsd_addrs *a, struct hwip_addr *h, const char *dev, char why[WHY_MAX])
 {
 	struct hwip_choice only = { .only = dev, .need_carrier = false };
 	struct hwip_link link;
-	unsigned prefix;
+	int r = hwip_choose(a->hwip, h, &only, &link, &h->prefix, why, WHY_MAX);
 
-	if (hwip_choose(a->hwip, h, &only, &link, &prefix, NULL, 0) == 0)
-		return prefix;
+	if (r != -ENODEV && r != -ENETDOWN)
+		return r;
 	if (h->family == AF_INET6)
-		return 64;
-	return h->bytes[0] < 128 ? 8 : h->bytes[0] < 192 ? 16 : 24;
+		h->prefix = 64;
+	else
+		h->prefix = h->bytes[0] < 128 ? 8 : (h->bytes[0] < 192 ? 16 : 24);
+	return 0;
+}
+
+static int report(int error, const char *said, struct clu_buf *why)
+{
+	clu_buf_printf(why, "%s\n", said);
+	return error;
 }
 
 static int resolve(struct lvsd_addrs *a, const struct lvs_float *f, struct hwip_addr *ret, struct hwip_link *ret_link,
@@ -136,14 +144,10 @@ static int resolve(struct lvsd_addrs *a, const struct lvs_float *f, struct hwip_
 	char text[WHY_MAX] = "";
 	int r = hwip_link_get(a->hwip, f->dev, 0, ret_link, text, sizeof(text));
 
-	if (r < 0) {
-		clu_buf_printf(why, "%s\n", text);
-		return r;
-	}
 	*ret = to_hwip(f);
-	if (ret->prefix == HWIP_NO_PREFIX)
-		ret->prefix = default_prefix(a, ret, f->dev);
-	return 0;
+	if (r == 0 && ret->prefix == HWIP_NO_PREFIX)
+		r = set_default_prefix(a, ret, f->dev, text);
+	return r < 0 ? report(r, text, why) : 0;
 }
 
 static struct held *find_held(struct lvsd_addrs *a, const struct hwip_addr *h, const char *dev)
@@ -161,21 +165,45 @@ static bool can_move(const struct lvs_conf *conf)
 	return conf->pair.backup_active || !strcasecmp(conf->service, "fos") || clu_running("rgmanager");
 }
 
-static bool is_machines_own(struct lvsd_addrs *a, const struct hwip_addr *h, const struct hwip_link *link)
+/* Does the machine answer neighbours for the address already? 1, 0 or negative errno. */
+static int is_present(struct lvsd_addrs *a, const struct hwip_addr *h, int ifindex, struct clu_buf *why)
 {
-	return hwip_rank_of(a->hwip, h, link->ifindex) == HWIP_PRIMARY;
+	char said[WHY_MAX] = "";
+	int place = hwip_place_of(a->hwip, h, ifindex, said, sizeof(said));
+
+	if (place == -EADDRINUSE) /* the kernel does not use a duplicate */
+		return 0;
+	return place < 0 ? report(place, said, why) : place >= HWIP_ON_OTHER_DEVICE;
 }
 
-bool lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f)
+static int refuse_own_address(struct lvsd_addrs *a, const struct lvs_float *f, const struct hwip_link *link, struct clu_buf *why)
 {
 	struct hwip_addr h = to_hwip(f);
+	char text[LVS_ADDR_TEXT], said[WHY_MAX] = "";
+	int rank = hwip_rank_of(a->hwip, &h, link->ifindex, said, sizeof(said));
+
+	if (rank != HWIP_PRIMARY)
+		return rank < 0 ? report(rank, said, why) : 0;
+	clu_buf_printf(why, "%s is this machine's own address on %s, and cannot move; choose another address, or"
+			    " remove this one if another program has left it\n",
+		lvs_addr_text(&f->addr, text), link->name);
+	return -EEXIST;
+}
+
+int lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f, struct clu_buf *why)
+{
+	struct hwip_addr h = to_hwip(f);
+	char said[WHY_MAX] = "";
 	struct hwip_link link;
+	int r;
 
 	for (unsigned i = 0; i < a->n; i++)
 		if (hwip_addr_equal(&a->held[i].kept.addr, &h))
-			return false;
-	return hwip_link_get(a->hwip, f->dev, 0, &link, NULL, 0) == 0 &&
-	       hwip_place_of(a->hwip, &h, link.ifindex, NULL, 0) >= HWIP_ON_OTHER_DEVICE;
+			return 0;
+	r = hwip_link_get(a->hwip, f->dev, 0, &link, said, sizeof(said));
+	if (r < 0)
+		return r == -ENODEV ? 0 : report(r, said, why);
+	return is_present(a, &h, link.ifindex, why);
 }
 
 static void *probe_main(void *arg)
@@ -196,7 +224,8 @@ static void warn_if_kept(const struct held *h, const struct lvs_float *f, struct
 		return;
 	hwip_format(&h->kept.addr, text);
 	clu_buf_printf(why, "address %s keeps its netmask and its label %s while it is up; to change them, move the router,"
-		" or stop and start it\n", text, h->kept.label);
+			    " or stop and start it\n",
+		text, h->kept.label);
 }
 
 int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why)
@@ -213,7 +242,7 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 		struct probe *p = &a->probes[a->n_probes];
 		int one = resolve(a, &floats[i], &p->addr, &p->link, why);
 		const struct held *held = one < 0 ? NULL : find_held(a, &p->addr, floats[i].dev);
-		bool present;
+		int present;
 
 		if (held && !held->borrowed)
 			warn_if_kept(held, &floats[i], why);
@@ -223,12 +252,11 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 			one = -ENOLINK;
 		}
 		/* What is on this machine already answers for itself. */
-		present = one >= 0 && hwip_place_of(a->hwip, &p->addr, p->link.ifindex, NULL, 0) >= HWIP_ON_OTHER_DEVICE;
-		if (present && !held && can_move(conf) && is_machines_own(a, &p->addr, &p->link)) {
-			clu_buf_printf(why, "%s is this machine's own address on %s, and cannot move; choose another address, or"
-				" remove this one if another program has left it\n", lvs_addr_text(&floats[i].addr, text), p->link.name);
-			one = -EEXIST;
-		}
+		present = one < 0 ? one : is_present(a, &p->addr, p->link.ifindex, why);
+		if (present < 0)
+			one = present;
+		else if (present && !held && can_move(conf))
+			one = refuse_own_address(a, &floats[i], &p->link, why);
 		r = r ? r : one;
 		if (one < 0 || present)
 			continue;
@@ -304,7 +332,8 @@ int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, stru
 		if (s) {
 			hwip_format(&p->addr, text);
 			clu_buf_printf(why, "real server %s answers ARP for %s, so clients may bypass the router; run"
-				" \"lvs_realserver start\" there, or set arp_ignore = 1 and arp_announce = 2\n", s->name, text);
+					    " \"lvs_realserver start\" there, or set arp_ignore = 1 and arp_announce = 2\n",
+				s->name, text);
 		} else if (p->result == -EADDRINUSE) {
 			clu_buf_printf(why, "%s\n", p->why);
 			r = -EADDRINUSE;
@@ -379,10 +408,8 @@ static int take_away(struct lvsd_addrs *a, unsigned i, struct clu_buf *why)
 		r = hwip_del(a->hwip, &h->kept.addr, now.ifindex, said, sizeof(said));
 	hwip_format(&h->kept.addr, text);
 	/* A device that is gone took its addresses along. */
-	if (r < 0 && r != -ENODEV) {
-		clu_buf_printf(why, "%s\n", said);
-		return r;
-	}
+	if (r < 0 && r != -ENODEV)
+		return report(r, said, why);
 	clu_log(CLU_INFO, "address %s %s %s", text, h->borrowed ? "stays on" : "is off", h->kept.link.name);
 	memmove(h, h + 1, (a->n - i - 1) * sizeof(*h));
 	a->n--;
@@ -393,11 +420,13 @@ int lvsd_addrs_remove_stray(struct lvsd_addrs *a, const struct lvs_float *f, cha
 {
 	struct hwip_addr h = to_hwip(f);
 	struct hwip_link link;
-	int r;
+	int r = hwip_link_get(a->hwip, f->dev, 0, &link, why, size);
 
-	if (hwip_link_get(a->hwip, f->dev, 0, &link, NULL, 0) < 0 || hwip_rank_of(a->hwip, &h, link.ifindex) == HWIP_ABSENT ||
-		is_machines_own(a, &h, &link))
-		return 0;
+	if (r < 0)
+		return r == -ENODEV ? 0 : r;
+	r = hwip_rank_of(a->hwip, &h, link.ifindex, why, size);
+	if (r != HWIP_SECONDARY && r != HWIP_ALIAS)
+		return r < 0 ? r : 0;
 	r = hwip_del(a->hwip, &h, link.ifindex, why, size);
 	return r < 0 ? r : 1;
 }
@@ -411,7 +440,7 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 
 	if (r < 0)
 		return r;
-	for (unsigned i = a->n; r >= 0 && i-- > 0; ) {
+	for (unsigned i = a->n; r >= 0 && i-- > 0;) {
 		if (hwip_addr_equal(&a->held[i].kept.addr, &h.kept.addr) && strcmp(a->held[i].kept.link.name, f->dev))
 			r = take_away(a, i, why);
 	}
@@ -422,17 +451,19 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 		old->wanted = true;
 		old->kept.link = h.kept.link; /* the device may have been made anew */
 	} else {
+		r = hwip_rank_of(a->hwip, &h.kept.addr, h.kept.link.ifindex, said, sizeof(said));
+		if (r < 0)
+			return report(r, said, why);
 		snprintf(h.kept.label, sizeof(h.kept.label), "%s", f->label);
-		h.borrowed = hwip_rank_of(a->hwip, &h.kept.addr, h.kept.link.ifindex) != HWIP_ABSENT && !can_move(conf);
+		h.borrowed = r != HWIP_ABSENT && !can_move(conf);
 	}
 	it = old ? old : &h;
-	/* Checks must not leave from a virtual address: real servers of direct routing have it too, and would answer themselves. */
-	it->kept.deprecated = lvs_addr_cmp(&f->addr, &conf->nat_routers[0].addr) && lvs_addr_cmp(&f->addr, &conf->nat_routers[1].addr);
+	/* Checks must not leave from a virtual address: servers of direct routing have it too, and would answer themselves. */
+	it->kept.deprecated = lvs_addr_cmp(&f->addr, &conf->nat_routers[0].addr) &&
+			      lvs_addr_cmp(&f->addr, &conf->nat_routers[1].addr);
 	r = it->borrowed ? 0 : hwip_kept_put(a->hwip, &it->kept, said, sizeof(said));
-	if (r < 0) {
-		clu_buf_printf(why, "%s\n", said);
-		return r;
-	}
+	if (r < 0)
+		return report(r, said, why);
 	if (old || a->n == LVSD_MAX_FLOATS)
 		return 0;
 	a->held[a->n++] = h;
@@ -455,7 +486,7 @@ int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct c
 		first = first ? first : r;
 	}
 	announce(a);
-	for (unsigned i = a->n; i-- > 0; ) {
+	for (unsigned i = a->n; i-- > 0;) {
 		int r = a->held[i].wanted ? 0 : take_away(a, i, why);
 
 		first = first ? first : r;
@@ -467,7 +498,7 @@ int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why)
 {
 	int first = 0;
 
-	for (unsigned i = a->n; i-- > 0; ) {
+	for (unsigned i = a->n; i-- > 0;) {
 		int r = take_away(a, i, why);
 
 		first = first ? first : r;
@@ -550,27 +581,35 @@ json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed)
 			continue;
 		hwip_format(&a->held[i].kept.addr, text);
 		json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "address", text, "device", a->held[i].kept.link.name,
-			"label", a->held[i].kept.label));
+						    "label", a->held[i].kept.label));
 	}
 	return list;
 }
 
-void lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list)
+int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *why)
 {
 	json_t *item;
 	size_t i;
 
-	json_array_foreach((json_t *)list, i, item) {
+	json_array_foreach((json_t *)list, i, item)
+	{
 		const char *text = json_string_value(json_object_get(item, "address"));
 		const char *dev = json_string_value(json_object_get(item, "device"));
 		const char *label = json_string_value(json_object_get(item, "label"));
 		struct held h = { .announced = 0 };
+		char said[WHY_MAX] = "";
+		int r;
 
-		if (a->n == LVSD_MAX_FLOATS || !text || !dev || hwip_parse(text, AF_UNSPEC, &h.kept.addr, NULL, 0) < 0 ||
-			hwip_link_get(a->hwip, dev, 0, &h.kept.link, NULL, 0) < 0)
+		if (a->n == LVSD_MAX_FLOATS || !text || !dev || hwip_parse(text, AF_UNSPEC, &h.kept.addr, NULL, 0) < 0)
 			continue;
+		r = hwip_link_get(a->hwip, dev, 0, &h.kept.link, said, sizeof(said));
+		if (r == -ENODEV)
+			continue;
+		if (r < 0)
+			return report(r, said, why);
 		snprintf(h.kept.label, sizeof(h.kept.label), "%s", label ? label : dev);
 		if (!find_held(a, &h.kept.addr, dev))
 			a->held[a->n++] = h;
 	}
+	return 0;
 }

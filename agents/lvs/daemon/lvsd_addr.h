@@ -22,8 +22,8 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address;
  */
 unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_FLOATS]);
 
-/* The address is on this machine, and is not ours. */
-bool lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f);
+/* The address is on this machine, and is not ours. 1, 0, or negative errno with why. */
+int lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f, struct clu_buf *why);
 
 /*
  * Begins to ask the neighbours whether one of the addresses that are not ours yet is in use (threads).
@@ -57,7 +57,7 @@ int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why);
 
 /* [{address, device, label}]. with_borrowed: also those that the machine had before, which no state file may name. */
 json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed);
-/* Takes over what an earlier process wrote, so that lvsd_addrs_down() removes it. */
-void lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list);
+/* Takes over what an earlier process wrote, so that lvsd_addrs_down() removes it. 0 or negative errno with why. */
+int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *why);
 
 #endif

@@ -247,9 +247,9 @@ int lvsd_clean(const struct lvsd_opts *o, struct clu_buf *why)
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
 	addrs = lvsd_addrs_new(NULL, why);
-	r = addrs ? lvs_director_open(rec.director, o->name, &director, why) : -ENOMEM;
-	if (addrs)
-		lvsd_addrs_adopt(addrs, rec.addresses);
+	r = addrs ? lvsd_addrs_adopt(addrs, rec.addresses, why) : -ENOMEM;
+	if (r >= 0)
+		r = lvs_director_open(rec.director, o->name, &director, why);
 	if (r >= 0 || r == -ENOENT)
 		r = take_down(o->name, &rec, addrs, director, why);
 	else if (addrs)
@@ -315,7 +315,7 @@ static int adopt(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *wh
 	if (r >= 0 && !left)
 		r = lvsd_clean(l->opts, why);
 	if (left) {
-		lvsd_addrs_adopt(l->addrs, rec.addresses);
+		r = lvsd_addrs_adopt(l->addrs, rec.addresses, why);
 		l->has_marks = rec.marks;
 	}
 	if (r >= 0 || r == -ENOENT)

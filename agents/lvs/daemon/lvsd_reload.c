@@ -126,7 +126,8 @@ static int refuse_addresses_of_services(struct lvsd *l, const struct lvs_conf *c
 	int r = 0;
 
 	for (unsigned i = 0; i < n && r == 0; i++) {
-		if (!lvsd_addrs_is_foreign(l->addrs, &floats[i]))
+		r = lvsd_addrs_is_foreign(l->addrs, &floats[i], why);
+		if (r <= 0)
 			continue;
 		r = lvs_cluster_other_owner(l->opts->name, &floats[i].addr, &service, why);
 		if (r > 0)

@@ -126,9 +126,8 @@ static int act(struct fos *f, enum mode mode, const struct fos_file *started, co
 	if (mode == MONITOR)
 		return monitor(f, wanted->conf);
 	if (mode == ANNOUNCE)
-		fos_announce(f, started->conf);
-	else
-		list_services(wanted->conf, mode == TEST_JSON);
+		return fos_announce(f, started->conf);
+	list_services(wanted->conf, mode == TEST_JSON);
 	return 0;
 }
 

@@ -59,10 +59,11 @@ static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *re
 }
 
 /* Those that are on this machine, with their prefixes: lvsd_addrs_apply() adds an adopted address again. */
-static void adopt_addresses(struct fos *f, const struct lvs_conf *conf)
+static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 {
 	json_t *list = json_array();
 	char text[LVS_ADDR_TEXT];
+	int r;
 
 	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
 		unsigned prefix = v->vip.addr.family == AF_INET ? 32 : 128;
@@ -74,8 +75,9 @@ static void adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 			json_pack("{s:o, s:s, s:s}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev,
 				"label", v->vip.label));
 	}
-	lvsd_addrs_adopt(f->addrs, list);
+	r = lvsd_addrs_adopt(f->addrs, list, &f->why);
 	json_decref(list);
+	return r;
 }
 
 /* The reason is in the runner. */
@@ -223,8 +225,8 @@ static int remove_addresses(struct fos *f, const struct lvs_conf *conf, bool sta
 	int r = 0;
 
 	if (started) {
-		adopt_addresses(f, conf);
-		return lvsd_addrs_down(f->addrs, &f->why);
+		r = adopt_addresses(f, conf);
+		return r < 0 ? r : lvsd_addrs_down(f->addrs, &f->why);
 	}
 	for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++)
 		r = lvsd_addrs_remove_stray(f->addrs, &conf->virtuals[i].vip, f->runner.why, sizeof(f->runner.why));
@@ -281,11 +283,10 @@ int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_f
 {
 	const struct lvs_conf *conf = wanted->conf;
 	bool runs[LVS_MAX_VIRTUALS] = { false };
-	int r;
+	int r = started ? adopt_addresses(f, started) : 0;
 
-	if (started)
-		adopt_addresses(f, started);
-	r = probe_addresses(f, conf);
+	if (r >= 0)
+		r = probe_addresses(f, conf);
 	for (unsigned i = started ? started->n_virtuals : 0; r >= 0 && i-- > 0;) {
 		const struct lvs_virtual *v = &started->virtuals[i];
 		int kept = find_service(conf, v);
@@ -315,7 +316,9 @@ int fos_check(struct fos *f, const struct lvs_conf *conf)
 			return -EIO;
 		}
 	}
-	adopt_addresses(f, conf);
+	r = adopt_addresses(f, conf);
+	if (r < 0)
+		return r;
 	r = lvsd_addrs_verify(f->addrs, &f->why);
 	if (r < 0)
 		clu_buf_str(&f->why, "\n");
@@ -325,8 +328,14 @@ int fos_check(struct fos *f, const struct lvs_conf *conf)
 int fos_check_stopped(struct fos *f, const struct lvs_conf *conf)
 {
 	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
-		const char *sign = find_address(f, v, NULL) ? sign_of_life(f, v) : "its address is on this machine";
+		int r = find_address(f, v, NULL);
+		const char *sign;
 
+		if (r < 0 && r != -EADDRNOTAVAIL && r != -EADDRINUSE) {
+			clu_buf_printf(&f->why, "%s\n", f->runner.why);
+			return r;
+		}
+		sign = r < 0 ? sign_of_life(f, v) : "its address is on this machine";
 		if (sign) {
 			clu_buf_printf(&f->why, "service %s runs here: %s\n", v->name, sign);
 			return -EBUSY;
@@ -335,8 +344,10 @@ int fos_check_stopped(struct fos *f, const struct lvs_conf *conf)
 	return 0;
 }
 
-void fos_announce(struct fos *f, const struct lvs_conf *conf)
+int fos_announce(struct fos *f, const struct lvs_conf *conf)
 {
-	adopt_addresses(f, conf);
+	int r = adopt_addresses(f, conf);
+
 	lvsd_addrs_announce(f->addrs);
+	return r;
 }

@@ -32,6 +32,6 @@ int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started);
 int fos_check(struct fos *f, const struct lvs_conf *conf);
 /* -EBUSY: one of the services runs here. */
 int fos_check_stopped(struct fos *f, const struct lvs_conf *conf);
-void fos_announce(struct fos *f, const struct lvs_conf *conf);
+int fos_announce(struct fos *f, const struct lvs_conf *conf);
 
 #endif

@@ -253,20 +253,32 @@ static void a_failed_request_about_the_neighbour_fails_no_removal(void **state)
 	hwip_close(h);
 }
 
-/* Callers ask for the rank before they remove an address, and a failure reads as HWIP_ABSENT. */
-static void no_address_is_removed_after_its_rank_could_not_be_read(void **state)
+static struct hwip *open_failing(uint16_t request)
 {
-	const struct hwip_addr own = addr("10.99.0.1/24");
+	struct hwip *h = open_handle();
+
+	unsendable = request;
+	return h;
+}
+
+static void a_failed_request_does_not_read_as_absence(void **state)
+{
+	const struct hwip_addr own = addr("10.99.0.1/24"), floating = addr("10.99.0.50");
+	struct hwip_link link;
+	unsigned prefix;
 	struct hwip *h;
 
 	needs_namespaces();
-	h = open_handle();
-	unsendable = RTM_GETADDR;
-	assert_int_equal(hwip_rank_of(h, &own, 0), HWIP_ABSENT);
-	assert_true(hwip_del(h, &own, 0, why, sizeof(why)) < 0);
+	link = dev("lo");
+	h = open_failing(RTM_GETADDR);
+	assert_int_equal(hwip_rank_of(h, &own, 0, why, sizeof(why)), -ENOMEM);
+	assert_non_null(strstr(why, "cannot list them"));
 	hwip_close(h);
-	h = open_handle();
-	assert_int_equal(hwip_rank_of(h, &own, 0), HWIP_PRIMARY);
+	h = open_failing(RTM_GETLINK);
+	assert_int_equal(hwip_place_of(h, &own, link.ifindex, why, sizeof(why)), -ENOMEM);
+	hwip_close(h);
+	h = open_failing(RTM_GETLINK);
+	assert_int_equal(hwip_choose(h, &floating, &(struct hwip_choice){ .only = NULL }, &link, &prefix, why, sizeof(why)), -ENOMEM);
 	hwip_close(h);
 }
 
@@ -469,7 +481,7 @@ int main(void)
 		cmocka_unit_test(addresses_come_and_go),
 		cmocka_unit_test(a_removed_address_leaves_no_neighbour_entry),
 		cmocka_unit_test(a_failed_request_about_the_neighbour_fails_no_removal),
-		cmocka_unit_test(no_address_is_removed_after_its_rank_could_not_be_read),
+		cmocka_unit_test(a_failed_request_does_not_read_as_absence),
 		cmocka_unit_test(the_most_specific_network_wins),
 		cmocka_unit_test(others_of_the_network_stay),
 		cmocka_unit_test(ipv6_can_be_bound_at_once),

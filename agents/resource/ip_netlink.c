@@ -18,6 +18,7 @@
 
 struct hwip {
 	struct nl_sock *sock;
+	bool repeating;
 };
 
 static int errno_of(int nle)
@@ -70,6 +71,30 @@ static const char *next_step(int error)
 	return "see \"ip address show\" and the kernel's log";
 }
 
+/* The former socket stays if no new one can be opened. 0 or an error of libnl. */
+static int replace_socket(struct hwip *h)
+{
+	struct nl_sock *fresh = nl_socket_alloc();
+	int r = fresh ? nl_connect(fresh, NETLINK_ROUTE) : -NLE_NOMEM;
+
+	nl_socket_free(r < 0 ? fresh : h->sock);
+	if (r >= 0)
+		h->sock = fresh;
+	return r;
+}
+
+/*
+ * Takes the result of each request. After a failed send, libnl refuses all later answers on the same socket. So a failure
+ * replaces the socket, and the request is repeated once. All requests of this file are idempotent. "Not found" is no failure.
+ */
+static bool must_repeat(struct hwip *h, int result)
+{
+	bool failed = result < 0 && result != -NLE_NODEV && result != -NLE_NOADDR && result != -NLE_OBJ_NOTFOUND;
+
+	h->repeating = failed && replace_socket(h) >= 0 && !h->repeating;
+	return h->repeating;
+}
+
 int hwip_open(struct hwip **ret, char *why, size_t size)
 {
 	struct hwip *h = calloc(1, sizeof(*h));
@@ -77,8 +102,7 @@ int hwip_open(struct hwip **ret, char *why, size_t size)
 
 	if (!h)
 		return fail(-ENOMEM, why, size, "netlink: out of memory; free some");
-	h->sock = nl_socket_alloc();
-	r = h->sock ? nl_connect(h->sock, NETLINK_ROUTE) : -NLE_NOMEM;
+	r = replace_socket(h);
 	if (r < 0) {
 		hwip_close(h);
 		return fail(errno_of(r), why, size, "netlink: cannot open a route socket: %s; %s",
@@ -117,6 +141,16 @@ static void link_fill(struct rtnl_link *l, struct hwip_link *ret)
 		rtnl_link_get_arptype(l) == ARPHRD_ETHER && len == 6 && !(flags & (IFF_NOARP | IFF_LOOPBACK));
 }
 
+static int get_link(struct hwip *h, const char *name, int ifindex, struct rtnl_link **ret)
+{
+	int r;
+
+	do
+		r = rtnl_link_get_kernel(h->sock, name ? 0 : ifindex, name, ret);
+	while (must_repeat(h, r));
+	return r;
+}
+
 int hwip_link_get(
 	struct hwip *h, const char *name, int ifindex, struct hwip_link *ret, char *why, size_t size)
 {
@@ -126,7 +160,7 @@ int hwip_link_get(
 	if (name && (!*name || strlen(name) >= IF_NAMESIZE))
 		return fail(-ENODEV, why, size,
 			"device \"%.60s\": no such name is possible; see \"ip link show\"", name);
-	r = rtnl_link_get_kernel(h->sock, name ? 0 : ifindex, name, &l);
+	r = get_link(h, name, ifindex, &l);
 	if (r < 0) {
 		r = r == -NLE_OBJ_NOTFOUND ? -ENODEV : errno_of(r);
 		if (name)
@@ -156,8 +190,11 @@ static bool addr_fill(struct rtnl_addr *ra, struct hwip_addr *ret)
 
 static int addresses(struct hwip *h, struct nl_cache **ret, char *why, size_t size)
 {
-	int r = rtnl_addr_alloc_cache(h->sock, ret);
+	int r;
 
+	do
+		r = rtnl_addr_alloc_cache(h->sock, ret);
+	while (must_repeat(h, r));
 	if (r < 0)
 		return fail(errno_of(r), why, size, "addresses: cannot list them: %s; %s", nl_geterror(r),
 			next_step(errno_of(r)));
@@ -457,7 +494,9 @@ int hwip_replace(struct hwip *h, const struct hwip_addr *a, int ifindex, const c
 		rtnl_addr_set_preferred_lifetime(ra, 0);
 		rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
 	}
-	r = rtnl_addr_add(h->sock, ra, NLM_F_REPLACE);
+	do
+		r = rtnl_addr_add(h->sock, ra, NLM_F_REPLACE);
+	while (must_repeat(h, r));
 	rtnl_addr_put(ra);
 	if (r == 0)
 		return 0;
@@ -504,12 +543,15 @@ static bool has_followers(struct nl_cache *cache, struct rtnl_addr *first)
 static int allow_promotion(struct hwip *h, int ifindex)
 {
 	struct rtnl_link *now = NULL, *change = rtnl_link_alloc();
-	int r = change ? rtnl_link_get_kernel(h->sock, ifindex, NULL, &now) : -NLE_NOMEM;
+	int r = change ? get_link(h, NULL, ifindex, &now) : -NLE_NOMEM;
 
 	if (r == 0)
 		r = rtnl_link_inet_set_conf(change, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
-	if (r == 0)
-		r = rtnl_link_change(h->sock, now, change, 0);
+	if (r == 0) {
+		do
+			r = rtnl_link_change(h->sock, now, change, 0);
+		while (must_repeat(h, r));
+	}
 	rtnl_link_put(now);
 	rtnl_link_put(change);
 	return r;
@@ -519,19 +561,20 @@ static int allow_promotion(struct hwip *h, int ifindex)
  * Clients send here until the next owner announces the address, and a router forwards their packets. With an entry from that
  * owner's last turn they would reach it too early, wait there for an answer to ARP, and fail as "host unreachable".
  * Without the entry they wait here for the announcement. Mostly there is none, and a failure must not keep the address.
- * After a failed send, libnl refuses all later answers on the same socket. So this request does not use the caller's.
  */
-static void forget_neighbour(struct rtnl_addr *ra)
+static void forget_neighbour(struct hwip *h, struct rtnl_addr *ra)
 {
 	struct rtnl_neigh *entry = rtnl_neigh_alloc();
-	struct hwip *h = NULL;
+	int r;
 
 	if (!entry)
 		return;
 	rtnl_neigh_set_ifindex(entry, rtnl_addr_get_ifindex(ra));
-	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0 && hwip_open(&h, NULL, 0) == 0)
-		(void)rtnl_neigh_delete(h->sock, entry, 0);
-	hwip_close(h);
+	if (rtnl_neigh_set_dst(entry, rtnl_addr_get_local(ra)) == 0) {
+		do
+			r = rtnl_neigh_delete(h->sock, entry, 0);
+		while (must_repeat(h, r));
+	}
 	rtnl_neigh_put(entry);
 }
 
@@ -547,10 +590,13 @@ int hwip_del(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, 
 		return r;
 	for (ra = next_match(cache, NULL, a, ifindex); ra;
 		ra = next_match(cache, (struct nl_object *)ra, a, ifindex)) {
-		forget_neighbour(ra);
+		forget_neighbour(h, ra);
 		r = has_followers(cache, ra) ? allow_promotion(h, rtnl_addr_get_ifindex(ra)) : 0;
-		if (r == 0)
-			r = rtnl_addr_delete(h->sock, ra, 0);
+		if (r == 0) {
+			do
+				r = rtnl_addr_delete(h->sock, ra, 0);
+			while (must_repeat(h, r));
+		}
 		if (r == -NLE_NOADDR || r == -NLE_NODEV)
 			r = 0;	/* gone since the list was read */
 		if (r < 0)

@@ -5,9 +5,9 @@
  * Shared by the resource agent "ip" and by lvsd (library libhwip.la; add
  * -I$(srcdir)/agents/resource to your CPPFLAGS and $(NL_LIBS) to your LDADD).
  *
- * All functions act on the network namespace of the calling thread at the time
- * of hwip_open() (netlink) or of the call (hwip_announce, hwip_probe). Nothing is
- * cached: each call asks the kernel. No call blocks, hwip_probe() excepted.
+ * All functions act on the network namespace of the calling thread, which must not
+ * change while it uses a handle. Nothing is cached: each call asks the kernel, and
+ * repeats a failed request once. No call blocks, hwip_probe() excepted.
  *
  * Errors: 0 or negative errno; `why` (size bytes, may be NULL with size 0) then
  * holds the sentence "what: why; what to do" without the program's name.

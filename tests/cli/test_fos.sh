@@ -118,7 +118,7 @@ expect 0 '^' on 1 fos --standby -c "$cf"
 rm "$tmp/1/start-waits"
 
 # A failed netlink request is not read as "the address is absent".
-with_failed_request() { # N ARGUMENT...: sets code. False: fos has sent fewer than N requests.
+with_failed_requests() { # FIRST..LAST ARGUMENT...: sets code. False: fos has sent fewer requests.
 	on 1 strace -o "$tmp/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1" -E ASAN_OPTIONS=detect_leaks=0 \
 		fos "${@:2}" -c "$cf" 2>"$tmp/request.log"
 	code=$?
@@ -128,7 +128,7 @@ if command -v strace >/dev/null; then
 	for prepare in "fos --ensure -c $cf" "ip address add 10.50.0.100/24 dev eth0"; do
 		n=0
 		# shellcheck disable=SC2086
-		while expect 0 '^' on 1 $prepare && with_failed_request $((n += 1)) --stop; do
+		while expect 0 '^' on 1 $prepare && with_failed_requests $((n += 1))..$((n + 1)) --stop; do
 			[ $code != 0 ] || expect 0 '^$' ip address show to 10.50.0.100
 			expect 0 '^' on 1 fos --stop -c "$cf"
 			expect 0 '^$' ip address show to 10.50.0.100
@@ -136,10 +136,21 @@ if command -v strace >/dev/null; then
 		expect 0 '^' test $n -gt 2
 	done
 	ip address add 10.50.0.100/24 dev eth0
-	with_failed_request 1 --standby
+	with_failed_requests 1..2 --standby
 	expect 0 '^' test $code != 0
 	has "$tmp/request.log" 'cannot list them'
 	ip address del 10.50.0.100/24 dev eth0
+	# One failed request is repeated. Two may fail the command, but leave service and address alone.
+	expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
+	n=0
+	while server=$(cat "$tmp/1/service.pid") && with_failed_requests $((n += 1)) --ensure; do
+		expect 0 "^0 $server\$" echo "$code" "$(cat "$tmp/1/service.pid")"
+		with_failed_requests $n..$((n + 1)) --ensure
+		expect 0 "^$server\$" cat "$tmp/1/service.pid"
+		expect 0 '^' serves 1
+	done
+	expect 0 '^' test $n -gt 2
+	expect 0 'service mail has stopped' on 1 fos --stop
 else
 	echo "skipped: fos with failed requests (no strace)"
 fi

@@ -252,10 +252,11 @@ check_ip_owner()
 	! has_address 10.77.0.9 || bad "ip: the floating address stays after a renewal of the node's own"
 }
 
-# with_failed_request N ADDRESS ACTION: the agent's Nth netlink request fails. Sets code. False: it sent fewer requests.
+# with_failed_request N ADDRESS ACTION: the agent's Nth netlink request fails, and so does its repetition.
+# Sets code. False: it sent fewer requests.
 with_failed_request()
 {
-	strace -o "$scratch/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1" \
+	strace -o "$scratch/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1..$(($1 + 1))" \
 		env -i ASAN_OPTIONS=detect_leaks=0 HAWSER_RESOURCE_RUN="$scratch/run" OCF_RESKEY_address="$2" "$ip_agent" "$3" 2>"$scratch/err"
 	code=$?
 	grep -q INJECTED "$scratch/trace" && return

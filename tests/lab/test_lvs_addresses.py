@@ -2,6 +2,7 @@
 """A router beside a network manager, a firewall, and a switch that answers ARP."""
 import contextlib
 import json
+import os
 import signal
 import socket
 import threading
@@ -66,6 +67,16 @@ def test_addresses_of_the_machine_stay(site):
     site.run("r1", "lvsd", "--stop")
     assert "own address" in start(site, PAIR + block(6, 1, ""), check=False).stderr
     assert [has(site, own) for own in ("10.50.0.1", "fd50::1", VIP)] == before
+
+
+def test_stop_after_a_kill_finds_the_address_on_a_renamed_device(site):
+    start(site, FLOATING)
+    site.ip("r1", "link set eth50 down", "link set eth50 name other0", "link set other0 up")
+    os.kill(json.loads(site.run("r1", "lvsd", "--status", "--json").stdout)["pid"], signal.SIGKILL)
+    wait_for(lambda: site.run("r1", "lvsd", "--check", check=False).returncode == 3, "lvsd to be gone")
+    assert has(site, VIP)
+    site.run("r1", "lvsd", "--stop")
+    assert not has(site, VIP) and has(site, "10.50.0.1")
 
 
 @contextlib.contextmanager

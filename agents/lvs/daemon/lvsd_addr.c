@@ -398,11 +398,10 @@ static int take_away(struct lvsd_addrs *a, unsigned i, struct clu_buf *why)
 	struct held *h = &a->held[i];
 	char text[HWIP_TEXT_MAX], said[WHY_MAX] = "";
 	struct hwip_link now = h->kept.link;
-	int r = 0;
-
 	/* The device may have been renamed, or made anew. */
-	(void)hwip_link_get(a->hwip, h->kept.link.name, 0, &now, NULL, 0);
-	if (!h->borrowed)
+	int r = h->borrowed ? 0 : hwip_link_get(a->hwip, h->kept.link.name, 0, &now, said, sizeof(said));
+
+	if (!h->borrowed && (r == 0 || r == -ENODEV))
 		r = hwip_del(a->hwip, &h->kept.addr, h->kept.link.ifindex, said, sizeof(said));
 	if (!h->borrowed && r == 0 && now.ifindex != h->kept.link.ifindex)
 		r = hwip_del(a->hwip, &h->kept.addr, now.ifindex, said, sizeof(said));
@@ -438,8 +437,9 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 	struct held *old, *it;
 	int r = resolve(a, f, &h.kept.addr, &h.kept.link, why);
 
-	if (r < 0)
-		return r;
+	/* An address that could not be examined stays. */
+	if (r < 0 && r != -ENODEV && (old = find_held(a, &h.kept.addr, f->dev)))
+		old->wanted = true;
 	for (unsigned i = a->n; r >= 0 && i-- > 0;) {
 		if (hwip_addr_equal(&a->held[i].kept.addr, &h.kept.addr) && strcmp(a->held[i].kept.link.name, f->dev))
 			r = take_away(a, i, why);
@@ -586,6 +586,23 @@ json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed)
 	return list;
 }
 
+/* Fills in the device of a recorded address, which may have been renamed. -ENODEV: it is gone, and the address with it. */
+static int find_device(struct lvsd_addrs *a, const char *dev, struct hwip_kept *k, char why[WHY_MAX])
+{
+	int r = hwip_link_get(a->hwip, dev, 0, &k->link, why, WHY_MAX);
+
+	if (r != -ENODEV)
+		return r;
+	r = hwip_find(a->hwip, &k->addr, &k->link, NULL, why, WHY_MAX);
+	if (r == -EADDRNOTAVAIL || r == -EADDRINUSE || (r == 0 && !k->link.has_arp))
+		return -ENODEV;
+	if (r == 0)
+		r = hwip_rank_of(a->hwip, &k->addr, k->link.ifindex, why, WHY_MAX);
+	if (r < 0)
+		return r;
+	return r == HWIP_PRIMARY ? -ENODEV : 0;
+}
+
 int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *why)
 {
 	json_t *item;
@@ -602,13 +619,13 @@ int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *w
 
 		if (a->n == LVSD_MAX_FLOATS || !text || !dev || hwip_parse(text, AF_UNSPEC, &h.kept.addr, NULL, 0) < 0)
 			continue;
-		r = hwip_link_get(a->hwip, dev, 0, &h.kept.link, said, sizeof(said));
+		r = find_device(a, dev, &h.kept, said);
 		if (r == -ENODEV)
 			continue;
 		if (r < 0)
 			return report(r, said, why);
 		snprintf(h.kept.label, sizeof(h.kept.label), "%s", label ? label : dev);
-		if (!find_held(a, &h.kept.addr, dev))
+		if (!find_held(a, &h.kept.addr, h.kept.link.name))
 			a->held[a->n++] = h;
 	}
 	return 0;

@@ -58,6 +58,15 @@ static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *re
 	return hwip_find(f->hwip, &a, NULL, ret_prefix, f->runner.why, sizeof(f->runner.why));
 }
 
+/* Did find_address() fail to ask the kernel? Then the reason is added to f->why. */
+static bool report_failed_request(struct fos *f, int result)
+{
+	if (result >= 0 || result == -EADDRNOTAVAIL || result == -EADDRINUSE)
+		return false;
+	clu_buf_printf(&f->why, "%s\n", f->runner.why);
+	return true;
+}
+
 /* Those that are on this machine, with their prefixes: lvsd_addrs_apply() adds an adopted address again. */
 static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 {
@@ -68,7 +77,12 @@ static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
 		unsigned prefix = v->vip.addr.family == AF_INET ? 32 : 128;
 
-		if (find_address(f, v, &prefix) == -EADDRNOTAVAIL)
+		r = find_address(f, v, &prefix);
+		if (report_failed_request(f, r)) {
+			json_decref(list);
+			return r;
+		}
+		if (r == -EADDRNOTAVAIL)
 			continue;
 		(void)lvs_addr_text(&v->vip.addr, text);
 		json_array_append_new(list,
@@ -81,11 +95,14 @@ static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 }
 
 /* The reason is in the runner. */
+static bool passes_check(struct fos *f, const struct lvs_virtual *v)
+{
+	return !lvs_runner_check(&f->runner, &v->check, &v->vip.addr, v->check_port ? v->check_port : v->port);
+}
+
 static bool answers(struct fos *f, const struct lvs_virtual *v)
 {
-	uint16_t port = v->check_port ? v->check_port : v->port;
-
-	return !find_address(f, v, NULL) && !lvs_runner_check(&f->runner, &v->check, &v->vip.addr, port);
+	return !find_address(f, v, NULL) && passes_check(f, v);
 }
 
 /* hex: an address of /proc/net/tcp or tcp6, as 32-bit words in this machine's byte order. */
@@ -289,9 +306,11 @@ int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_f
 		r = probe_addresses(f, conf);
 	for (unsigned i = started ? started->n_virtuals : 0; r >= 0 && i-- > 0;) {
 		const struct lvs_virtual *v = &started->virtuals[i];
-		int kept = find_service(conf, v);
+		int kept = find_service(conf, v), found = find_address(f, v, NULL);
 
-		if (kept >= 0 && ((reload && sign_of_life(f, v)) || answers(f, v)))
+		if (report_failed_request(f, found))
+			r = found;
+		else if (kept >= 0 && ((reload && sign_of_life(f, v)) || (found == 0 && passes_check(f, v))))
 			runs[kept] = true;
 		else
 			r = stop_service(f, v, true);
@@ -331,10 +350,8 @@ int fos_check_stopped(struct fos *f, const struct lvs_conf *conf)
 		int r = find_address(f, v, NULL);
 		const char *sign;
 
-		if (r < 0 && r != -EADDRNOTAVAIL && r != -EADDRINUSE) {
-			clu_buf_printf(&f->why, "%s\n", f->runner.why);
+		if (report_failed_request(f, r))
 			return r;
-		}
 		sign = r < 0 ? sign_of_life(f, v) : "its address is on this machine";
 		if (sign) {
 			clu_buf_printf(&f->why, "service %s runs here: %s\n", v->name, sign);

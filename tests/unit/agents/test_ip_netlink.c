@@ -34,16 +34,17 @@
 static int ns_here = -1, ns_there = -1;
 static char skip_reason[200];
 static char why[256];
-static uint16_t unsendable; /* the type of request whose next send fails; 0: none */
+static uint16_t unsendable; /* the type of request whose sends fail */
+static unsigned failures_left;
 
 /* libnl calls this one in place of the C library's. */
 __attribute__((visibility("default"))) ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
 {
-	const struct nlmsghdr *request = unsendable ? message->msg_iov[0].iov_base : NULL;
+	const struct nlmsghdr *request = failures_left ? message->msg_iov[0].iov_base : NULL;
 
 	if (!request || request->nlmsg_type != unsendable)
 		return syscall(SYS_sendmsg, fd, message, flags);
-	unsendable = 0;
+	failures_left--;
 	errno = ENOBUFS;
 	return -1;
 }
@@ -247,21 +248,14 @@ static void a_failed_request_about_the_neighbour_fails_no_removal(void **state)
 	h = open_handle();
 	put("hw0", "10.99.0.50/24");
 	unsendable = RTM_DELNEIGH;
+	failures_left = 2;
 	assert_int_equal(hwip_del(h, &a, 0, why, sizeof(why)), 0);
-	assert_int_equal(unsendable, 0);
+	assert_int_equal(failures_left, 0);
 	assert_int_equal(hwip_find(h, &a, NULL, NULL, why, sizeof(why)), -EADDRNOTAVAIL);
 	hwip_close(h);
 }
 
-static struct hwip *open_failing(uint16_t request)
-{
-	struct hwip *h = open_handle();
-
-	unsendable = request;
-	return h;
-}
-
-static void a_failed_request_does_not_read_as_absence(void **state)
+static void a_request_that_fails_twice_is_reported_and_spoils_no_other(void **state)
 {
 	const struct hwip_addr own = addr("10.99.0.1/24"), floating = addr("10.99.0.50");
 	struct hwip_link link;
@@ -270,15 +264,19 @@ static void a_failed_request_does_not_read_as_absence(void **state)
 
 	needs_namespaces();
 	link = dev("lo");
-	h = open_failing(RTM_GETADDR);
+	h = open_handle();
+	unsendable = RTM_GETADDR;
+	failures_left = 2;
 	assert_int_equal(hwip_rank_of(h, &own, 0, why, sizeof(why)), -ENOMEM);
 	assert_non_null(strstr(why, "cannot list them"));
-	hwip_close(h);
-	h = open_failing(RTM_GETLINK);
+	failures_left = 1;
+	assert_int_equal(hwip_rank_of(h, &own, 0, why, sizeof(why)), HWIP_PRIMARY);
+	unsendable = RTM_GETLINK;
+	failures_left = 2;
 	assert_int_equal(hwip_place_of(h, &own, link.ifindex, why, sizeof(why)), -ENOMEM);
-	hwip_close(h);
-	h = open_failing(RTM_GETLINK);
+	failures_left = 2;
 	assert_int_equal(hwip_choose(h, &floating, &(struct hwip_choice){ .only = NULL }, &link, &prefix, why, sizeof(why)), -ENOMEM);
+	assert_int_equal(hwip_link_get(h, "hw0", 0, &link, why, sizeof(why)), 0);
 	hwip_close(h);
 }
 
@@ -481,7 +479,7 @@ int main(void)
 		cmocka_unit_test(addresses_come_and_go),
 		cmocka_unit_test(a_removed_address_leaves_no_neighbour_entry),
 		cmocka_unit_test(a_failed_request_about_the_neighbour_fails_no_removal),
-		cmocka_unit_test(a_failed_request_does_not_read_as_absence),
+		cmocka_unit_test(a_request_that_fails_twice_is_reported_and_spoils_no_other),
 		cmocka_unit_test(the_most_specific_network_wins),
 		cmocka_unit_test(others_of_the_network_stay),
 		cmocka_unit_test(ipv6_can_be_bound_at_once),

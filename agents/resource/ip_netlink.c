@@ -10,6 +10,7 @@
 #include <netlink/route/link.h>
 #include <netlink/route/link/inet.h>
 #include <netlink/route/neighbour.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,8 +91,11 @@ static int replace_socket(struct hwip *h)
 static bool must_repeat(struct hwip *h, int result)
 {
 	bool failed = result < 0 && result != -NLE_NODEV && result != -NLE_NOADDR && result != -NLE_OBJ_NOTFOUND;
+	/* rtnl_link_get_kernel() succeeds although it could not read its acknowledgement. That would pass for the next answer. */
+	bool unread = poll(&(struct pollfd){ .fd = nl_socket_get_fd(h->sock), .events = POLLIN }, 1, 0) > 0;
+	bool replaced = (failed || unread) && replace_socket(h) >= 0;
 
-	h->repeating = failed && replace_socket(h) >= 0 && !h->repeating;
+	h->repeating = failed && replaced && !h->repeating;
 	return h->repeating;
 }
 

@@ -118,8 +118,9 @@ expect 0 '^' on 1 fos --standby -c "$cf"
 rm "$tmp/1/start-waits"
 
 # A failed netlink request is not read as "the address is absent".
-with_failed_requests() { # FIRST..LAST ARGUMENT...: sets code. False: fos has sent fewer requests.
-	on 1 strace -o "$tmp/trace" -e trace=sendmsg -e inject=sendmsg:error=ENOBUFS:when="$1" -E ASAN_OPTIONS=detect_leaks=0 \
+call=sendmsg
+with_failed_requests() { # FIRST..LAST ARGUMENT...: these calls fail. Sets code. False: fos has made fewer.
+	on 1 strace -o "$tmp/trace" -e trace=$call -e inject=$call:error=ENOBUFS:when="$1" -E ASAN_OPTIONS=detect_leaks=0 \
 		fos "${@:2}" -c "$cf" 2>"$tmp/request.log"
 	code=$?
 	grep -q INJECTED "$tmp/trace"
@@ -148,6 +149,11 @@ if command -v strace >/dev/null; then
 		with_failed_requests $n..$((n + 1)) --ensure
 		expect 0 "^$server\$" cat "$tmp/1/service.pid"
 		expect 0 '^' serves 1
+	done
+	expect 0 '^' test $n -gt 2
+	call=recvmsg n=0
+	while with_failed_requests $((n += 1)) --ensure; do
+		expect 0 "^0 $server\$" echo "$code" "$(cat "$tmp/1/service.pid")"
 	done
 	expect 0 '^' test $n -gt 2
 	expect 0 'service mail has stopped' on 1 fos --stop

@@ -69,14 +69,26 @@ def test_addresses_of_the_machine_stay(site):
     assert [has(site, own) for own in ("10.50.0.1", "fd50::1", VIP)] == before
 
 
-def test_stop_after_a_kill_finds_the_address_on_a_renamed_device(site):
-    start(site, FLOATING)
-    site.ip("r1", "link set eth50 down", "link set eth50 name other0", "link set other0 up")
+def kill_and_stop(site, *changes):
     os.kill(json.loads(site.run("r1", "lvsd", "--status", "--json").stdout)["pid"], signal.SIGKILL)
     wait_for(lambda: site.run("r1", "lvsd", "--check", check=False).returncode == 3, "lvsd to be gone")
-    assert has(site, VIP)
+    site.ip("r1", *changes)
     site.run("r1", "lvsd", "--stop")
-    assert not has(site, VIP) and has(site, "10.50.0.1")
+
+
+@pytest.mark.parametrize("also", ["link set lo up", f"addr add {VIP}/32 dev lo", "link add eth50 type veth"])
+def test_stop_after_a_kill_finds_the_address_on_a_renamed_device(site, also):
+    start(site, FLOATING)
+    kill_and_stop(site, "link set eth50 down", "link set eth50 name other0", "link set other0 up", also)
+    assert "other0" not in has(site, VIP) and has(site, "10.50.0.1")
+    assert bool(has(site, VIP)) == (VIP in also)
+
+
+def test_stop_after_a_kill_leaves_the_address_on_another_device(site):
+    start(site, FLOATING)
+    kill_and_stop(site, "link del eth50", "link add other0 type veth", "addr add 10.50.0.1/24 dev other0",
+                  f"addr add {VIP}/24 dev other0")
+    assert has(site, VIP)
 
 
 @contextlib.contextmanager

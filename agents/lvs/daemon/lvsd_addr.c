@@ -570,37 +570,24 @@ void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf)
 	a->n_probes = 0;
 }
 
-json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed)
+json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool for_record)
 {
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < a->n; i++) {
+		const struct hwip_kept *k = &a->held[i].kept;
 		char text[HWIP_TEXT_MAX];
+		json_t *item;
 
-		if (a->held[i].borrowed && !with_borrowed)
+		if (a->held[i].borrowed && for_record)
 			continue;
-		hwip_format(&a->held[i].kept.addr, text);
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "address", text, "device", a->held[i].kept.link.name,
-						    "label", a->held[i].kept.label));
+		hwip_format(&k->addr, text);
+		item = json_pack("{s:s, s:s, s:s}", "address", text, "device", k->link.name, "label", k->label);
+		if (for_record)
+			json_object_set_new(item, "ifindex", json_integer(k->link.ifindex));
+		json_array_append_new(list, item);
 	}
 	return list;
-}
-
-/* Fills in the device of a recorded address, which may have been renamed. -ENODEV: it is gone, and the address with it. */
-static int find_device(struct lvsd_addrs *a, const char *dev, struct hwip_kept *k, char why[WHY_MAX])
-{
-	int r = hwip_link_get(a->hwip, dev, 0, &k->link, why, WHY_MAX);
-
-	if (r != -ENODEV)
-		return r;
-	r = hwip_find(a->hwip, &k->addr, &k->link, NULL, why, WHY_MAX);
-	if (r == -EADDRNOTAVAIL || r == -EADDRINUSE || (r == 0 && !k->link.has_arp))
-		return -ENODEV;
-	if (r == 0)
-		r = hwip_rank_of(a->hwip, &k->addr, k->link.ifindex, why, WHY_MAX);
-	if (r < 0)
-		return r;
-	return r == HWIP_PRIMARY ? -ENODEV : 0;
 }
 
 int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *why)
@@ -613,19 +600,25 @@ int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *w
 		const char *text = json_string_value(json_object_get(item, "address"));
 		const char *dev = json_string_value(json_object_get(item, "device"));
 		const char *label = json_string_value(json_object_get(item, "label"));
+		int ifindex = (int)json_integer_value(json_object_get(item, "ifindex"));
 		struct held h = { .announced = 0 };
 		char said[WHY_MAX] = "";
 		int r;
 
 		if (a->n == LVSD_MAX_FLOATS || !text || !dev || hwip_parse(text, AF_UNSPEC, &h.kept.addr, NULL, 0) < 0)
 			continue;
-		r = find_device(a, dev, &h.kept, said);
-		if (r == -ENODEV)
-			continue;
-		if (r < 0)
+		r = hwip_link_get(a->hwip, dev, 0, &h.kept.link, said, sizeof(said));
+		if (r < 0 && r != -ENODEV)
 			return report(r, said, why);
+		/* A renamed device keeps its index. take_away() looks on the devices of both the index and the name. */
+		if (ifindex > 0) {
+			h.kept.link.ifindex = ifindex;
+			snprintf(h.kept.link.name, sizeof(h.kept.link.name), "%s", dev);
+		} else if (r < 0) {
+			continue;
+		}
 		snprintf(h.kept.label, sizeof(h.kept.label), "%s", label ? label : dev);
-		if (!find_held(a, &h.kept.addr, h.kept.link.name))
+		if (!find_held(a, &h.kept.addr, dev))
 			a->held[a->n++] = h;
 	}
 	return 0;

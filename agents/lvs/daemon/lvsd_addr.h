@@ -55,8 +55,8 @@ void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf);
 /* Are they on their devices, with a carrier? 0 or negative errno with why. */
 int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why);
 
-/* [{address, device, label}]. with_borrowed: also those that the machine had before, which no state file may name. */
-json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed);
+/* [{address, device, label}]. for_record: with ifindex, and without those that the machine had before. */
+json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool for_record);
 /* Takes over what an earlier process wrote, so that lvsd_addrs_down() removes it. 0 or negative errno with why. */
 int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *why);
 

@@ -50,7 +50,7 @@ void lvsd_timer_set(struct lvsd *l, struct lvsd_timer *t, uint64_t at_ms, void (
 void lvsd_record(struct lvsd *l)
 {
 	struct lvsd_record rec = {
-		.addresses = lvsd_addrs_json(l->addrs, false),
+		.addresses = lvsd_addrs_json(l->addrs, true),
 		.marks = l->has_marks,
 		.sync = json_incref(l->peers.settings),
 	};

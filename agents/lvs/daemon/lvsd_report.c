@@ -119,7 +119,7 @@ json_t *lvsd_report(const struct lvsd_facts *f)
 		f->table_ok ? "running" : "table not applied",
 		"pid", (int)getpid(), "director", f->director->ops->name, "director_about", f->director->ops->about,
 		"network", lvs_method_names[conf->method], "file", f->opts->conf_file, "serial_no",
-		(json_int_t)conf->serial_no, "now_ms", (json_int_t)f->wall_ms, "addresses", lvsd_addrs_json(f->addrs, true),
+		(json_int_t)conf->serial_no, "now_ms", (json_int_t)f->wall_ms, "addresses", lvsd_addrs_json(f->addrs, false),
 		"virtuals", virtuals);
 	json_object_set_new(root, "removed", leavers_json(f));
 	if (conf->syncdaemon)

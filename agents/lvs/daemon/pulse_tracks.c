@@ -3,6 +3,8 @@
 
 #include "pulse_tracks.h"
 
+#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,13 +44,23 @@ static void keep_output(struct pulse_tracks *p)
 			strerror(-r));
 }
 
+/* A check that cannot be made is a bad result, as is a program that cannot be run. */
+static void check_link(struct pulse_tracks *p, struct clu_track *t)
+{
+	struct hwip_link link;
+	int r = hwip_link_get(p->hwip, t->spec.link, 0, &link, NULL, 0);
+	bool changed = clu_track_link(t, r == 0 && link.carrier, lvs_now_ms());
+
+	if (r < 0 && r != -ENODEV)
+		snprintf(t->why, sizeof(t->why), "the state of %s cannot be read: %s", t->spec.link, strerror(-r));
+	if (changed)
+		log_change(t);
+}
+
 static void check(struct pulse_tracks *p, struct clu_track *t)
 {
 	if (t->spec.link[0]) {
-		struct hwip_link link;
-
-		if (clu_track_link(t, hwip_link_get(p->hwip, t->spec.link, 0, &link, NULL, 0) == 0 && link.carrier, lvs_now_ms()))
-			log_change(t);
+		check_link(p, t);
 	} else if (lvs_now_ms() >= clu_track_deadline(t)) {
 		struct clu_track_env env;
 		struct clu_run run = clu_track_run(t, ++p->n_runs, NULL, &env);

@@ -42,6 +42,9 @@ int hwip_kept_check(struct hwip *h, struct hwip_kept *k, char *why, size_t size)
 
 	if (r >= 0)
 		r = hwip_place_of(h, &k->addr, k->link.ifindex, why, size);
+	/* The address may be on its former device, which was renamed. It must be removed there. */
+	if (r < 0 || r == HWIP_ON_OTHER_DEVICE)
+		k->link.ifindex = before.ifindex;
 	if (r < 0)
 		return r;
 	hwip_format(&k->addr, text);

@@ -69,9 +69,16 @@ def test_addresses_of_the_machine_stay(site):
     assert [has(site, own) for own in ("10.50.0.1", "fd50::1", VIP)] == before
 
 
-def kill_and_stop(site, *changes):
+RENAME = "link set eth50 down", "link set eth50 name other0", "link set other0 up"
+
+
+def kill(site):
     os.kill(json.loads(site.run("r1", "lvsd", "--status", "--json").stdout)["pid"], signal.SIGKILL)
     wait_for(lambda: site.run("r1", "lvsd", "--check", check=False).returncode == 3, "lvsd to be gone")
+
+
+def kill_and_stop(site, *changes):
+    kill(site)
     site.ip("r1", *changes)
     site.run("r1", "lvsd", "--stop")
 
@@ -79,9 +86,23 @@ def kill_and_stop(site, *changes):
 @pytest.mark.parametrize("also", ["link set lo up", f"addr add {VIP}/32 dev lo", "link add eth50 type veth"])
 def test_stop_after_a_kill_finds_the_address_on_a_renamed_device(site, also):
     start(site, FLOATING)
-    kill_and_stop(site, "link set eth50 down", "link set eth50 name other0", "link set other0 up", also)
+    site.ip("r1", "link del eth50")
+    site.plug("r1", 50, 1)
+    wait_for(lambda: has(site, VIP), "the address on the new device")
+    kill_and_stop(site, *RENAME, also)
     assert "other0" not in has(site, VIP) and has(site, "10.50.0.1")
     assert bool(has(site, VIP)) == (VIP in also)
+
+
+@pytest.mark.parametrize("killed", [False, True])
+def test_stop_finds_the_address_on_a_device_whose_name_another_has_taken(site, killed):
+    start(site, f"floating_address = {VIP} eth50\n")
+    if killed:
+        kill(site)
+    site.ip("r1", *RENAME, "link add eth50 up type veth peer name other1", "link set other1 up")
+    site.run("r1", "lvsd", *(["--director=nft", "-c", str(site.conf)] if killed else ["--check"]), check=False)
+    site.run("r1", "lvsd", "--stop")
+    assert not has(site, VIP)
 
 
 def test_stop_after_a_kill_leaves_the_address_on_another_device(site):

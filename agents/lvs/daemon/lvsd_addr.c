@@ -44,6 +44,7 @@ struct lvsd_addrs {
 	struct probe *probes;
 	unsigned n_probes;
 	bool short_probe;
+	bool has_new_index;
 	qb_loop_timer_handle timer;
 	bool timing;
 };
@@ -435,6 +436,7 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 	struct held h = { .wanted = true };
 	char text[HWIP_TEXT_MAX], said[WHY_MAX] = "";
 	struct held *old, *it;
+	struct hwip_kept kept;
 	int r = resolve(a, f, &h.kept.addr, &h.kept.link, why);
 
 	/* An address that could not be examined stays. */
@@ -449,7 +451,6 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 	old = find_held(a, &h.kept.addr, f->dev);
 	if (old) {
 		old->wanted = true;
-		old->kept.link = h.kept.link; /* the device may have been made anew */
 	} else {
 		r = hwip_rank_of(a->hwip, &h.kept.addr, h.kept.link.ifindex, said, sizeof(said));
 		if (r < 0)
@@ -458,12 +459,15 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_conf *conf, const struc
 		h.borrowed = r != HWIP_ABSENT && !can_move(conf);
 	}
 	it = old ? old : &h;
+	kept = it->kept;
+	kept.link = h.kept.link; /* the device may have been made anew */
 	/* Checks must not leave from a virtual address: servers of direct routing have it too, and would answer themselves. */
-	it->kept.deprecated = lvs_addr_cmp(&f->addr, &conf->nat_routers[0].addr) &&
-			      lvs_addr_cmp(&f->addr, &conf->nat_routers[1].addr);
-	r = it->borrowed ? 0 : hwip_kept_put(a->hwip, &it->kept, said, sizeof(said));
+	kept.deprecated = lvs_addr_cmp(&f->addr, &conf->nat_routers[0].addr) &&
+			  lvs_addr_cmp(&f->addr, &conf->nat_routers[1].addr);
+	r = it->borrowed ? 0 : hwip_kept_put(a->hwip, &kept, said, sizeof(said));
 	if (r < 0)
 		return report(r, said, why);
+	it->kept = kept;
 	if (old || a->n == LVSD_MAX_FLOATS)
 		return 0;
 	a->held[a->n++] = h;
@@ -508,8 +512,9 @@ int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why)
 
 static int check(struct lvsd_addrs *a, struct held *h, char why[WHY_MAX])
 {
-	int r = hwip_kept_check(a->hwip, &h->kept, why, WHY_MAX);
+	int before = h->kept.link.ifindex, r = hwip_kept_check(a->hwip, &h->kept, why, WHY_MAX);
 
+	a->has_new_index |= h->kept.link.ifindex != before;
 	if (r > 0) {
 		h->announced = 0;
 		announce(a);
@@ -568,6 +573,14 @@ void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf)
 	free(a->probes);
 	a->probes = NULL;
 	a->n_probes = 0;
+}
+
+bool lvsd_addrs_take_new_index(struct lvsd_addrs *a)
+{
+	bool has = a->has_new_index;
+
+	a->has_new_index = false;
+	return has;
 }
 
 json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool for_record)

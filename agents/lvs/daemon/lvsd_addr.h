@@ -14,7 +14,7 @@ struct lvsd_addrs;
 
 /* logger: a sentence with its level (enum clu_level), said once per event. */
 struct lvsd_addrs *lvsd_addrs_new(qb_loop_t *loop, struct clu_buf *why);
-struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address; accepts NULL, returns NULL */
+struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a); /* touches no address; accepts NULL, returns NULL */
 
 /*
  * Which addresses the configuration wants: the virtual addresses of active
@@ -54,6 +54,8 @@ int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why);
 void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf);
 /* Are they on their devices, with a carrier? 0 or negative errno with why. */
 int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why);
+/* Have these two found a device made anew since the last call? The record must then be written again. */
+bool lvsd_addrs_take_new_index(struct lvsd_addrs *a);
 
 /* [{address, device, label}]. for_record: with ifindex, and without those that the machine had before. */
 json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool for_record);

@@ -94,6 +94,8 @@ int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 	if (!l->opts->no_restore)
 		lvsd_addrs_restore(l->addrs, lvs_core_conf(l->core));
 	r = lvsd_addrs_verify(l->addrs, why);
+	if (lvsd_addrs_take_new_index(l->addrs))
+		lvsd_record(l);
 	if (r < 0 && !l->link_lost)
 		clu_log(CLU_ERR, "%s", clu_buf_text(why) + before);
 	if (r >= 0 && l->link_lost) {

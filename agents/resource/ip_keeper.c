@@ -38,17 +38,18 @@ int hwip_kept_check(struct hwip *h, struct hwip_kept *k, char *why, size_t size)
 {
 	const struct hwip_link before = k->link;
 	char text[HWIP_TEXT_MAX];
-	int r = hwip_link_get(h, before.name, 0, &k->link, why, size);
+	struct hwip_link now;
+	int r = hwip_link_get(h, before.name, 0, &now, why, size);
 
 	if (r >= 0)
-		r = hwip_place_of(h, &k->addr, k->link.ifindex, why, size);
-	/* The address may be on its former device, which was renamed. It must be removed there. */
-	if (r < 0 || r == HWIP_ON_OTHER_DEVICE)
-		k->link.ifindex = before.ifindex;
+		r = hwip_place_of(h, &k->addr, now.ifindex, why, size);
 	if (r < 0)
 		return r;
+	/* The address may be on its former device, which was renamed. It must be announced and removed there. */
+	if (r != HWIP_ON_OTHER_DEVICE)
+		k->link = now;
 	hwip_format(&k->addr, text);
-	if (!k->link.carrier) {
+	if (!now.carrier) {
 		snprintf(why, size, "device %s of address %s has no link", k->link.name, text);
 		return -ENOLINK;
 	}

@@ -620,16 +620,15 @@ int lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list, struct clu_buf *w
 
 		if (a->n == LVSD_MAX_FLOATS || !text || !dev || hwip_parse(text, AF_UNSPEC, &h.kept.addr, NULL, 0) < 0)
 			continue;
-		r = hwip_link_get(a->hwip, dev, 0, &h.kept.link, said, sizeof(said));
-		if (r < 0 && r != -ENODEV)
-			return report(r, said, why);
 		/* A renamed device keeps its index. take_away() looks on the devices of both the index and the name. */
-		if (ifindex > 0) {
-			h.kept.link.ifindex = ifindex;
-			snprintf(h.kept.link.name, sizeof(h.kept.link.name), "%s", dev);
-		} else if (r < 0) {
+		r = ifindex > 0 ? hwip_link_get(a->hwip, NULL, ifindex, &h.kept.link, said, sizeof(said)) : -ENODEV;
+		if (r == -ENODEV)
+			r = hwip_link_get(a->hwip, dev, 0, &h.kept.link, said, sizeof(said));
+		if (r == -ENODEV)
 			continue;
-		}
+		if (r < 0)
+			return report(r, said, why);
+		snprintf(h.kept.link.name, sizeof(h.kept.link.name), "%s", dev);
 		snprintf(h.kept.label, sizeof(h.kept.label), "%s", label ? label : dev);
 		if (!find_held(a, &h.kept.addr, dev))
 			a->held[a->n++] = h;

@@ -29,6 +29,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "ip_keeper.h"
 #include "ip_packet.h"
 
 static int ns_here = -1, ns_there = -1;
@@ -280,6 +281,23 @@ static void a_request_that_fails_twice_is_reported_and_spoils_no_other(void **st
 	hwip_close(h);
 }
 
+/* As after a rename of hw0, when another device has taken its name. */
+static void a_kept_address_keeps_the_device_that_has_it(void **state)
+{
+	struct hwip_kept k = { .addr = addr("10.99.0.1/24") };
+	struct hwip_link former;
+	struct hwip *h;
+
+	needs_namespaces();
+	k.link = former = dev("hw0");
+	strcpy(k.link.name, "lo");
+	h = open_handle();
+	assert_true(hwip_kept_check(h, &k, why, sizeof(why)) < 0);
+	assert_int_equal(k.link.ifindex, former.ifindex);
+	assert_memory_equal(k.link.hwaddr, former.hwaddr, sizeof(former.hwaddr));
+	hwip_close(h);
+}
+
 /* Whether the wider network is listed before or behind it. */
 static void the_most_specific_network_wins(void **state)
 {
@@ -480,6 +498,7 @@ int main(void)
 		cmocka_unit_test(a_removed_address_leaves_no_neighbour_entry),
 		cmocka_unit_test(a_failed_request_about_the_neighbour_fails_no_removal),
 		cmocka_unit_test(a_request_that_fails_twice_is_reported_and_spoils_no_other),
+		cmocka_unit_test(a_kept_address_keeps_the_device_that_has_it),
 		cmocka_unit_test(the_most_specific_network_wins),
 		cmocka_unit_test(others_of_the_network_stay),
 		cmocka_unit_test(ipv6_can_be_bound_at_once),

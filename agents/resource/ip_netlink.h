@@ -89,7 +89,7 @@ int hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *w
 /* A router that is also a real server has the address on lo or a tunnel too. Such a device answers no neighbour. */
 enum hwip_place { HWIP_NOWHERE, HWIP_ON_SILENT_DEVICE, HWIP_ON_OTHER_DEVICE, HWIP_ON_ITS_DEVICE };
 
-/* An enum hwip_place, or negative errno as of hwip_find(). ifindex -1: no device is its own. */
+/* An enum hwip_place, or negative errno as of hwip_find(). */
 int hwip_place_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
 
 struct hwip_choice {

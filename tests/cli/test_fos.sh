@@ -117,18 +117,6 @@ has "$tmp/overtake.log" 'waiting for a command of an earlier fos'
 expect 0 '^' on 1 fos --standby -c "$cf"
 rm "$tmp/1/start-waits"
 
-# A stop fails while the address is on a renamed device. A copy on lo answers no neighbour.
-expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
-rename() { ip link set "$1" down && ip link set "$1" name "$2" && ip link set "$2" up; }
-rename eth0 other0
-expect 1 'address 10.50.0.100 is still on this machine' on 1 fos --stop
-ip address del 10.50.0.100/24 dev other0
-ip address add 10.50.0.100/32 dev lo
-expect 0 '^' on 1 fos --stop
-ip address del 10.50.0.100/32 dev lo
-rename other0 eth0
-await sh -c 'ip link show eth0 | grep "state UP"'
-
 # A failed netlink request is not read as "the address is absent".
 call=sendmsg
 with_failed_requests() { # FIRST..LAST ARGUMENT...: these calls fail. Sets code. False: fos has made fewer.

@@ -49,23 +49,16 @@ void fos_done(struct fos *f)
 	clu_buf_free(&f->why);
 }
 
-static struct hwip_addr address_of(const struct lvs_virtual *v)
+/* Without the address a check would reach the partner. -EADDRNOTAVAIL: it is not here. ret_prefix may be NULL. */
+static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *ret_prefix)
 {
 	struct hwip_addr a = { .family = v->vip.addr.family, .prefix = HWIP_NO_PREFIX };
 
 	memcpy(a.bytes, v->vip.addr.a, sizeof(a.bytes));
-	return a;
-}
-
-/* Without the address a check would reach the partner. -EADDRNOTAVAIL: it is not here. ret_prefix may be NULL. */
-static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *ret_prefix)
-{
-	struct hwip_addr a = address_of(v);
-
 	return hwip_find(f->hwip, &a, NULL, ret_prefix, f->runner.why, sizeof(f->runner.why));
 }
 
-/* Did a search for an address fail to ask the kernel? Then the reason is added to f->why. */
+/* Did find_address() fail to ask the kernel? Then the reason is added to f->why. */
 static bool report_failed_request(struct fos *f, int result)
 {
 	if (result >= 0 || result == -EADDRNOTAVAIL || result == -EADDRINUSE)
@@ -244,33 +237,13 @@ static int stop_service(struct fos *f, const struct lvs_virtual *v, bool started
 	return 0;
 }
 
-/* The device may have been renamed. fos has no record of its index, so it cannot tell its address from another owner's. */
-static int check_address_is_gone(struct fos *f, const struct lvs_virtual *v)
-{
-	struct hwip_addr a = address_of(v);
-	char text[LVS_ADDR_TEXT];
-	int place = hwip_place_of(f->hwip, &a, -1, f->runner.why, sizeof(f->runner.why));
-
-	if (report_failed_request(f, place))
-		return place;
-	if (place != HWIP_ON_OTHER_DEVICE)
-		return 0;
-	clu_buf_printf(&f->why, "address %s is still on this machine, on another device than %s; remove it with \"ip address del\"\n",
-		lvs_addr_text(&v->vip.addr, text), v->vip.dev);
-	return -EADDRINUSE;
-}
-
 static int remove_addresses(struct fos *f, const struct lvs_conf *conf, bool started)
 {
 	int r = 0;
 
 	if (started) {
 		r = adopt_addresses(f, conf);
-		if (r >= 0)
-			r = lvsd_addrs_down(f->addrs, &f->why);
-		for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++)
-			r = check_address_is_gone(f, &conf->virtuals[i]);
-		return r;
+		return r < 0 ? r : lvsd_addrs_down(f->addrs, &f->why);
 	}
 	for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++)
 		r = lvsd_addrs_remove_stray(f->addrs, &conf->virtuals[i].vip, f->runner.why, sizeof(f->runner.why));

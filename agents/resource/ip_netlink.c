@@ -91,7 +91,7 @@ static int replace_socket(struct hwip *h)
 static bool must_repeat(struct hwip *h, int result)
 {
 	bool failed = result < 0 && result != -NLE_NODEV && result != -NLE_NOADDR && result != -NLE_OBJ_NOTFOUND;
-	/* rtnl_link_get_kernel() succeeds although it could not read its acknowledgement. That would pass for the next answer. */
+	/* rtnl_link_get_kernel() may succeed and leave its acknowledgement unread. The next request would read that instead. */
 	bool unread = poll(&(struct pollfd){ .fd = nl_socket_get_fd(h->sock), .events = POLLIN }, 1, 0) > 0;
 	bool replaced = (failed || unread) && replace_socket(h) >= 0;
 

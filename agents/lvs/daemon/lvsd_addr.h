@@ -54,7 +54,7 @@ int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why);
 void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf);
 /* Are they on their devices, with a carrier? 0 or negative errno with why. */
 int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why);
-/* Have these two found a device made anew since the last call? The record must then be written again. */
+/* Has a restore or a verification found a new ifindex since the last call? The record must then be written again. */
 bool lvsd_addrs_take_new_index(struct lvsd_addrs *a);
 
 /* [{address, device, label}]. for_record: with ifindex, and without those that the machine had before. */

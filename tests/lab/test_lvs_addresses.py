@@ -69,6 +69,15 @@ def test_addresses_of_the_machine_stay(site):
     assert [has(site, own) for own in ("10.50.0.1", "fd50::1", VIP)] == before
 
 
+def test_address_of_another_device_is_refused_and_a_floating_one_changes_its_device(site):
+    start(site, FLOATING)
+    site.conf.write_text(FLOATING + "floating_address = 10.60.0.1 eth50\n")
+    assert "10.60.0.1 cannot be added to eth50" in site.run("r1", "lvsd", "--reload", check=False).stderr
+    site.conf.write_text(f"floating_address = {VIP} eth60\n")
+    site.run("r1", "lvsd", "--reload")
+    assert "eth60" in has(site, VIP) and "eth50" not in has(site, VIP)
+
+
 RENAME = "link set eth50 down", "link set eth50 name other0", "link set other0 up"
 
 

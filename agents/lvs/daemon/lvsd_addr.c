@@ -166,23 +166,55 @@ static bool can_move(const struct lvs_conf *conf)
 	return conf->pair.backup_active || !strcasecmp(conf->service, "fos") || clu_running("rgmanager");
 }
 
-/* Does the machine answer neighbours for the address already? 1, 0 or negative errno. */
-static int is_present(struct lvsd_addrs *a, const struct hwip_addr *h, int ifindex, struct clu_buf *why)
+/* An enum hwip_place, or negative errno. From HWIP_ON_OTHER_DEVICE on, the machine answers neighbours for the address. */
+static int place_of(struct lvsd_addrs *a, const struct hwip_addr *h, int ifindex, struct clu_buf *why)
 {
 	char said[WHY_MAX] = "";
 	int place = hwip_place_of(a->hwip, h, ifindex, said, sizeof(said));
 
 	if (place == -EADDRINUSE) /* the kernel does not use a duplicate */
-		return 0;
-	return place < 0 ? report(place, said, why) : place >= HWIP_ON_OTHER_DEVICE;
+		return HWIP_NOWHERE;
+	return place < 0 ? report(place, said, why) : place;
+}
+
+/* Our address under another device name than f's, or NULL. put_on() removes it before it adds f. */
+static const struct hwip_kept *find_former(const struct lvsd_addrs *a, const struct lvs_float *f)
+{
+	struct hwip_addr addr = to_hwip(f);
+
+	for (const struct held *h = a->held; h < a->held + a->n; h++) {
+		if (!h->borrowed && hwip_addr_equal(&h->kept.addr, &addr) && strcmp(h->kept.link.name, f->dev))
+			return &h->kept;
+	}
+	return NULL;
+}
+
+/* put_on() would fail, unless the address is ours and only changes its device. */
+static int refuse_on_other_device(struct lvsd_addrs *a, const struct lvs_float *f, struct clu_buf *why)
+{
+	const struct hwip_kept *former = find_former(a, f);
+	char text[LVS_ADDR_TEXT], said[WHY_MAX] = "";
+	int rank = former ? hwip_rank_of(a->hwip, &former->addr, former->link.ifindex, said, sizeof(said)) : HWIP_ABSENT;
+
+	if (rank != HWIP_ABSENT)
+		return rank < 0 ? report(rank, said, why) : 0;
+	(void)lvs_addr_text(&f->addr, text);
+	clu_buf_printf(why, "%s cannot be added to %s: another device of this machine has it; see \"ip address show to %s\","
+			    " and correct the address or the device in the file\n",
+		text, f->dev, text);
+	return -EEXIST;
 }
 
 static int refuse_own_address(struct lvsd_addrs *a, const struct lvs_float *f, const struct hwip_link *link, struct clu_buf *why)
 {
+	const struct hwip_kept *former = find_former(a, f);
 	struct hwip_addr h = to_hwip(f);
 	char text[LVS_ADDR_TEXT], said[WHY_MAX] = "";
-	int rank = hwip_rank_of(a->hwip, &h, link->ifindex, said, sizeof(said));
+	int rank;
 
+	if (former && former->link.ifindex == link->ifindex) /* the device was renamed */
+		return 0;
+	rank = hwip_rank_of(a->hwip, &h, link->ifindex, said, sizeof(said));
 	if (rank != HWIP_PRIMARY)
 		return rank < 0 ? report(rank, said, why) : 0;
 	clu_buf_printf(why, "%s is this machine's own address on %s, and cannot move; choose another address, or"
@@ -204,7 +236,8 @@ int lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f, struc
 	r = hwip_link_get(a->hwip, f->dev, 0, &link, said, sizeof(said));
 	if (r < 0)
 		return r == -ENODEV ? 0 : report(r, said, why);
-	return is_present(a, &h, link.ifindex, why);
+	r = place_of(a, &h, link.ifindex, why);
+	return r < 0 ? r : r >= HWIP_ON_OTHER_DEVICE;
 }
 
 static void *probe_main(void *arg)
@@ -243,7 +276,7 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 		struct probe *p = &a->probes[a->n_probes];
 		int one = resolve(a, &floats[i], &p->addr, &p->link, why);
 		const struct held *held = one < 0 ? NULL : find_held(a, &p->addr, floats[i].dev);
-		int present;
+		int place;
 
 		if (held && !held->borrowed)
 			warn_if_kept(held, &floats[i], why);
@@ -252,14 +285,16 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 				p->link.name, lvs_addr_text(&floats[i].addr, text));
 			one = -ENOLINK;
 		}
-		/* What is on this machine already answers for itself. */
-		present = one < 0 ? one : is_present(a, &p->addr, p->link.ifindex, why);
-		if (present < 0)
-			one = present;
-		else if (present && !held && can_move(conf))
+		place = one < 0 ? one : place_of(a, &p->addr, p->link.ifindex, why);
+		if (place < 0)
+			one = place;
+		else if (place == HWIP_ON_OTHER_DEVICE && !(held && held->borrowed))
+			one = refuse_on_other_device(a, &floats[i], why);
+		else if (place == HWIP_ON_ITS_DEVICE && !held && can_move(conf))
 			one = refuse_own_address(a, &floats[i], &p->link, why);
 		r = r ? r : one;
-		if (one < 0 || present)
+		/* What is on this machine already answers for itself. */
+		if (one < 0 || place >= HWIP_ON_OTHER_DEVICE)
 			continue;
 		p->wait_ms = a->short_probe ? SHORT_PROBE_MS : PROBE_MS;
 		a->n_probes += !pthread_create(&p->thread, NULL, probe_main, p);

@@ -182,7 +182,7 @@ static enum console_progress look_reloaded(struct console_finding *f)
 		clu_buf_str(&f->effect, "The failover services no longer run on this machine. See fos.log.\n");
 		return CONSOLE_MISSED;
 	}
-	/* Lines with looked-up addresses come first, then an empty one. */
+	/* Lines with looked-up addresses and devices come first, then an empty one. */
 	for (kept = clu_buf_text(&started); *kept && *kept != '\n'; kept += *kept == '\n')
 		kept += strcspn(kept, "\n");
 	if (!*kept || strcmp(kept + 1, text) != 0)

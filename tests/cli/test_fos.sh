@@ -103,6 +103,56 @@ ip address del 10.50.0.100/24 dev eth0
 expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
 expect 0 'service mail has stopped' on 1 fos --stop
 
+# An address of another device is refused before anything changes. The service's own address may change its device.
+ip link add eth1 up type veth peer name far1
+ip link set far1 up
+ip address add 10.51.0.1/24 dev eth1
+await sh -c 'ip link show eth1 | grep "state UP"'
+expect 1 '10.51.0.1 cannot be added to eth0' on 1 fos --ensure -c "$(edited 's/10.50.0.100/10.51.0.1/')"
+expect 3 'not started on this machine' on 1 fos --check
+expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
+server=$(cat "$tmp/1/service.pid")
+expect 1 '10.51.0.1 cannot be added to eth0' on 1 fos --reload -c "$tmp/edited.cf"
+expect 0 "^$server\$" cat "$tmp/1/service.pid"
+expect 0 '^' on 1 fos --check
+expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/eth0:1/eth1:1/')"
+expect 0 'eth1:1' ip -o address show to 10.50.0.100
+# The file follows a rename, while the address is the first of its network and has no label.
+expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/10.50.0.100 eth0:1/10.52.0.100 far1/')"
+ip link set far1 down && ip link set far1 name lan1 up
+await sh -c 'ip link show lan1 | grep "state UP"'
+expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/10.50.0.100 eth0:1/10.52.0.100 lan1/')"
+# An address that was moved by hand is no longer the service's.
+ip address flush dev lan1 to 10.52.0.100 && ip address add 10.52.0.100/24 dev eth1
+expect 1 'cannot be added to eth0' on 1 fos --reload -c "$(edited 's/10.50.0.100/10.52.0.100/')"
+expect 0 '^' ip address del 10.52.0.100/24 dev eth1
+expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/eth0:1/eth1:1/')"
+
+# A stop finds the address on a renamed device, also after another has taken the name. It leaves the copy on lo.
+ip link set eth1 down && ip link set eth1 name old1 up && ip link set lan1 down && ip link set lan1 name eth1 up
+ip address add 10.50.0.100/32 dev lo
+await sh -c 'ip link show eth1 | grep "state UP"'
+expect 1 'cannot be added to eth1' on 1 fos --reload -c "$tmp/edited.cf"
+expect 0 'service mail has stopped' on 1 fos --stop
+expect 0 '^$' ip address show dev old1 to 10.50.0.100
+expect 0 '^' ip address del 10.50.0.100/32 dev lo
+ip link del old1
+
+# The console reads the state file as an lvs.cf, also with a host name in it.
+echo '10.50.0.100 mailhost' >"$tmp/hosts"
+# shellcheck disable=SC2016
+with_hosts() { on 1 unshare -m sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' "$tmp/hosts" "$@"; }
+expect 0 'service mail has started' with_hosts fos --ensure -c "$(edited 's/10.50.0.100/mailhost/')"
+expect 0 '"address": "10.50.0.100:8025/tcp"' with_hosts fos -t --json -c "$tmp/1/fos.started"
+expect 0 'service mail has stopped' on 1 fos --stop
+expect 0 '^$' ip address show to 10.50.0.100
+
+# The state file of release 1.0 has no line for the device.
+expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
+{ echo && cat "$cf"; } >"$tmp/1/fos.started"
+expect 0 'service mail has stopped' on 1 fos --stop
+expect 0 '^$' ip address show to 10.50.0.100
+
 # fos is killed during start_cmd. The stop must not overtake that command.
 exec 8>"$tmp/1/start-waits" && flock 8
 on 1 fos --ensure -c "$cf" 2>/dev/null &
@@ -156,6 +206,16 @@ if command -v strace >/dev/null; then
 		expect 0 "^0 $server\$" echo "$code" "$(cat "$tmp/1/service.pid")"
 	done
 	expect 0 '^' test $n -gt 2
+	# Only its check shows that this service still runs.
+	call=sendmsg
+	expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/port = 8025/port = 8026\ncheck_port = 8025/')"
+	touch "$tmp/1/stop-lies"
+	with_failed_requests 1 --stop
+	n=$(grep ^sendmsg "$tmp/trace" | grep -n -m 1 AF_NETLINK | cut -d: -f1)
+	with_failed_requests "$n..$((n + 1))" --stop
+	expect 0 '^' test $code != 0
+	expect 0 '^' serves 1
+	rm "$tmp/1/stop-lies"
 	expect 0 'service mail has stopped' on 1 fos --stop
 else
 	echo "skipped: fos with failed requests (no strace)"

@@ -4,8 +4,10 @@
 #include "fos_file.h"
 
 #include <errno.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -55,7 +57,7 @@ static int look_up(const char *file, struct lvs_virtual *v, struct clu_buf *stat
 			gai_strerror(r));
 		return -ENXIO;
 	}
-	clu_buf_printf(state, "%s %s\n", v->vip.host, text);
+	clu_buf_printf(state, "#%s %s\n", v->vip.host, text);
 	return lvs_addr_parse(text, &v->vip.addr);
 }
 
@@ -69,6 +71,12 @@ int fos_file_load(const char *file, struct fos_file *ret, struct clu_buf *why)
 	for (unsigned i = 0; r >= 0 && i < ret->conf->n_virtuals; i++) {
 		if (ret->conf->virtuals[i].vip.host[0])
 			r = look_up(file, &ret->conf->virtuals[i], &ret->state, why);
+	}
+	for (unsigned i = 0; r >= 0 && i < ret->conf->n_virtuals; i++) {
+		const char *dev = ret->conf->virtuals[i].vip.dev;
+
+		/* The start reports a missing device. */
+		clu_buf_printf(&ret->state, "#%s %u\n", dev, if_nametoindex(dev));
 	}
 	clu_buf_str(&ret->state, "\n");
 	clu_buf_append(&ret->state, clu_buf_text(&text), text.len);
@@ -95,6 +103,10 @@ static int parse_state(const char *path, struct fos_file *f, struct clu_buf *why
 		if (hosts >= gap || sscanf(hosts, "%*s %63s", address) != 1)
 			return -EBADMSG;
 		r = lvs_addr_parse(address, &vip->addr);
+		hosts = strchr(hosts, '\n') + 1;
+	}
+	for (unsigned i = 0; r >= 0 && i < f->conf->n_virtuals && hosts < gap; i++) {
+		f->ifindex[i] = (int)strtol(hosts + strcspn(hosts, " \n"), NULL, 10);
 		hosts = strchr(hosts, '\n') + 1;
 	}
 	return r;

@@ -116,9 +116,9 @@ static int monitor(struct fos *f, const struct lvs_conf *conf)
 static int act(struct fos *f, enum mode mode, const struct fos_file *started, const struct fos_file *wanted)
 {
 	if (mode == ENSURE || mode == RELOAD)
-		return fos_ensure(f, started->conf, wanted, mode == RELOAD);
+		return fos_ensure(f, started, wanted, mode == RELOAD);
 	if (mode == STOP)
-		return fos_stop(f, started->conf ? started->conf : wanted->conf, started->conf != NULL);
+		return fos_stop(f, started->conf ? started : wanted, started->conf != NULL);
 	if (mode == CHECK)
 		return fos_check(f, started->conf);
 	if (mode == STANDBY)
@@ -145,7 +145,7 @@ static void log_lines(const char *text)
 /* Returns the exit code. */
 static int run(enum mode mode, const char *file)
 {
-	struct fos_file started = { NULL, CLU_BUF_INIT }, wanted = { NULL, CLU_BUF_INIT };
+	struct fos_file started = { .state = CLU_BUF_INIT }, wanted = { .state = CLU_BUF_INIT };
 	bool needs_start = mode == RELOAD || mode == CHECK || mode == ANNOUNCE;
 	struct fos f;
 	int r = fos_init(&f, changes_services(mode)), code = LVSD_FAILED;

@@ -58,17 +58,26 @@ static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *re
 	return hwip_find(f->hwip, &a, NULL, ret_prefix, f->runner.why, sizeof(f->runner.why));
 }
 
-/* Did find_address() fail to ask the kernel? Then the reason is added to f->why. */
+/* Did find_address() fail to ask the kernel? */
+static bool is_failed_request(int result)
+{
+	return result < 0 && result != -EADDRNOTAVAIL && result != -EADDRINUSE;
+}
+
+/* The same, and adds the reason to f->why. */
 static bool report_failed_request(struct fos *f, int result)
 {
-	if (result >= 0 || result == -EADDRNOTAVAIL || result == -EADDRINUSE)
+	if (!is_failed_request(result))
 		return false;
 	clu_buf_printf(&f->why, "%s\n", f->runner.why);
 	return true;
 }
 
-/* Those that are on this machine, with their prefixes: lvsd_addrs_apply() adds an adopted address again. */
-static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
+/*
+ * Those that are on this machine, with their prefixes: lvsd_addrs_apply() adds an adopted address again.
+ * ifindex (of struct fos_file, or NULL) lets a removal find an address whose device was renamed.
+ */
+static int adopt_addresses(struct fos *f, const struct lvs_conf *conf, const int *ifindex)
 {
 	json_t *list = json_array();
 	char text[LVS_ADDR_TEXT];
@@ -86,8 +95,8 @@ static int adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 			continue;
 		(void)lvs_addr_text(&v->vip.addr, text);
 		json_array_append_new(list,
-			json_pack("{s:o, s:s, s:s}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev,
-				"label", v->vip.label));
+			json_pack("{s:o, s:s, s:s, s:i}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev,
+				"label", v->vip.label, "ifindex", ifindex ? ifindex[v - conf->virtuals] : 0));
 	}
 	r = lvsd_addrs_adopt(f->addrs, list, &f->why);
 	json_decref(list);
@@ -156,7 +165,10 @@ static const char *sign_of_life(struct fos *f, const struct lvs_virtual *v)
 		r = has_socket(v, AF_INET);
 	if (r)
 		return r > 0 ? "a process listens on its port" : "the sockets in /proc/net cannot be read";
-	return answers(f, v) ? "it passes its check" : NULL;
+	r = find_address(f, v, NULL);
+	if (is_failed_request(r))
+		return "the addresses of this machine cannot be listed";
+	return r == 0 && passes_check(f, v) ? "it passes its check" : NULL;
 }
 
 static bool is_locked(const char *path)
@@ -237,12 +249,13 @@ static int stop_service(struct fos *f, const struct lvs_virtual *v, bool started
 	return 0;
 }
 
-static int remove_addresses(struct fos *f, const struct lvs_conf *conf, bool started)
+static int remove_addresses(struct fos *f, const struct fos_file *file, bool started)
 {
+	const struct lvs_conf *conf = file->conf;
 	int r = 0;
 
 	if (started) {
-		r = adopt_addresses(f, conf);
+		r = adopt_addresses(f, conf, file->ifindex);
 		return r < 0 ? r : lvsd_addrs_down(f->addrs, &f->why);
 	}
 	for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++)
@@ -252,8 +265,9 @@ static int remove_addresses(struct fos *f, const struct lvs_conf *conf, bool sta
 	return r;
 }
 
-int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started)
+int fos_stop(struct fos *f, const struct fos_file *file, bool started)
 {
+	const struct lvs_conf *conf = file->conf;
 	char path[PATH_MAX];
 	int r = 0;
 
@@ -267,7 +281,7 @@ int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started)
 		clu_buf_str(&f->why, "fos has not started it; stop it by hand, and disable its start at boot\n");
 	if (r < 0)
 		return r;
-	r = remove_addresses(f, conf, started);
+	r = remove_addresses(f, file, started);
 	return r < 0 ? r : fos_state_remove(&f->why);
 }
 
@@ -296,16 +310,16 @@ static int probe_addresses(struct fos *f, const struct lvs_conf *conf)
 	return 0;
 }
 
-int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted, bool reload)
+int fos_ensure(struct fos *f, const struct fos_file *started, const struct fos_file *wanted, bool reload)
 {
 	const struct lvs_conf *conf = wanted->conf;
 	bool runs[LVS_MAX_VIRTUALS] = { false };
-	int r = started ? adopt_addresses(f, started) : 0;
+	int r = started->conf ? adopt_addresses(f, started->conf, started->ifindex) : 0;
 
 	if (r >= 0)
 		r = probe_addresses(f, conf);
-	for (unsigned i = started ? started->n_virtuals : 0; r >= 0 && i-- > 0;) {
-		const struct lvs_virtual *v = &started->virtuals[i];
+	for (unsigned i = started->conf ? started->conf->n_virtuals : 0; r >= 0 && i-- > 0;) {
+		const struct lvs_virtual *v = &started->conf->virtuals[i];
 		int kept = find_service(conf, v), found = find_address(f, v, NULL);
 
 		if (report_failed_request(f, found))
@@ -335,7 +349,7 @@ int fos_check(struct fos *f, const struct lvs_conf *conf)
 			return -EIO;
 		}
 	}
-	r = adopt_addresses(f, conf);
+	r = adopt_addresses(f, conf, NULL);
 	if (r < 0)
 		return r;
 	r = lvsd_addrs_verify(f->addrs, &f->why);
@@ -363,7 +377,7 @@ int fos_check_stopped(struct fos *f, const struct lvs_conf *conf)
 
 int fos_announce(struct fos *f, const struct lvs_conf *conf)
 {
-	int r = adopt_addresses(f, conf);
+	int r = adopt_addresses(f, conf, NULL);
 
 	lvsd_addrs_announce(f->addrs);
 	return r;

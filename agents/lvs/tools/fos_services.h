@@ -23,12 +23,12 @@ int fos_init(struct fos *f, bool runs_commands);
 void fos_done(struct fos *f);
 
 /*
- * Stops what has changed or failed among `started` (may be NULL), then starts what does not run.
+ * Stops what has changed or failed among `started` (its conf may be NULL), then starts what does not run.
  * reload: a service that still listens has not failed, since one missed check proves too little.
  */
-int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted, bool reload);
+int fos_ensure(struct fos *f, const struct fos_file *started, const struct fos_file *wanted, bool reload);
 /* After a failure the addresses stay, so that the partner refuses to start. started: by fos, so stop_cmd must succeed. */
-int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started);
+int fos_stop(struct fos *f, const struct fos_file *file, bool started);
 int fos_check(struct fos *f, const struct lvs_conf *conf);
 /* -EBUSY: one of the services runs here. */
 int fos_check_stopped(struct fos *f, const struct lvs_conf *conf);

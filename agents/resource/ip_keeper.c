@@ -28,7 +28,7 @@ int hwip_kept_put(struct hwip *h, struct hwip_kept *k, char *why, size_t size)
 		r = hwip_replace(h, &k->addr, k->link.ifindex, label, k->deprecated, why, size);
 	if (r < 0)
 		return r;
-	/* The address is on the device now, so this call succeeds. An unknown rank counts as secondary, the cautious choice. */
+	/* The address is on the device, so a failed request for its rank is no error. An unknown rank counts as secondary. */
 	r = hwip_rank_of(h, &k->addr, k->link.ifindex, NULL, 0);
 	k->secondary = r < 0 || r == HWIP_SECONDARY;
 	return 0;

@@ -27,8 +27,8 @@ int lvsd_addrs_is_foreign(struct lvsd_addrs *a, const struct lvs_float *f, struc
 
 /*
  * Begins to ask the neighbours whether one of the addresses that are not ours yet is in use (threads).
- * Devices must exist and have a carrier; those of our addresses only at a start. Refuses an address that another device of this
- * machine has, and the machine's own one if it would have to move. 0 or negative errno.
+ * Devices must exist and have a carrier; those of our addresses only at a start. Refuses an address for which another device of
+ * this machine answers, and the machine's own one if it would have to move. 0 or negative errno.
  */
 int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why);
 /* Later probes wait only as long as a host of the same network needs. lvsd_addrs_probe_held() must follow for slower ones. */

@@ -64,7 +64,7 @@ static bool is_failed_request(int result)
 	return result < 0 && result != -EADDRNOTAVAIL && result != -EADDRINUSE;
 }
 
-/* The same, and adds the reason to f->why. */
+/* If find_address() has failed to ask the kernel, adds the reason to f->why and returns true. */
 static bool report_failed_request(struct fos *f, int result)
 {
 	if (!is_failed_request(result))
